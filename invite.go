@@ -75,6 +75,7 @@ type OpenInviteView struct {
 	ExpiresAt time.Time `json:"expires_at"`
 	History   bool      `json:"history" doc:"People who join with it now can see earlier messages, as the chat's setting decides."`
 	Keeper    bool      `json:"keeper" doc:"Only a keeper can join with it."`
-	For       string    `json:"for,omitempty" doc:"The person whom this device has invited by name with it."`
+	For       string    `json:"for,omitempty" doc:"The person who is added by name with it."`
+	Account   string    `json:"account,omitempty" doc:"That person's account. They read from when they were added."`
 	CanCancel bool      `json:"can_cancel" doc:"This device made it, or this user is the founder or an admin."`
 }

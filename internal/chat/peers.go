@@ -42,6 +42,16 @@ func (l *Links) Connected(now demes.Now, d demes.DeviceID) {
 	l.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
+// GreetAgain repeats the synchronization with all connected devices. Call it after their frames were dropped.
+func (l *Links) GreetAgain(now demes.Now) {
+	l.owner.SetNow(now)
+	for _, d := range l.peers.ConnectedPeers() {
+		l.replication.Connected(d)
+		l.peers.SendHave(d, true)
+	}
+	l.replication.RetryNow()
+}
+
 // Disconnected marks device d as disconnected, and notifies the chat's components and the UI.
 func (l *Links) Disconnected(now demes.Now, d demes.DeviceID) {
 	l.owner.SetNow(now)

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -78,6 +79,12 @@ func awaitedFor(c *Chat, guest demes.DeviceID, body *wire.JoinBody, letter *wire
 		believed = append(believed, wire.Device(raw))
 	}
 	believed = without(believed, isLost)
+	if admitted := state.Members[guest]; admitted != nil && admitted.LastSeq == 0 { // only who was there has its welcome
+		cameLater := func(d demes.DeviceID) bool { return state.Members[d].SinceIndex >= admitted.SinceIndex }
+		if wereThere := without(believed, cameLater); len(wereThere) > 0 {
+			believed = wereThere
+		}
+	}
 	if len(body.GetInviteKey()) > 0 { // the link's maker comes first
 		believed = believed[:min(1, len(believed))]
 	}
@@ -113,6 +120,39 @@ func recordForPushes(c *Chat, e *demes.Event) {
 		c.pushNotes.AddMessage(e.ID)
 	}
 }
+
+// awaitedMembers returns the unlinked browsers that this device waits for.
+func awaitedMembers(c *Chat) server.Awaited {
+	awaited := awaitedVoters(c)
+	if helper := awaitedHelper(c); !helper.IsZero() && !slices.Contains(awaited.Voters, helper) {
+		awaited.Voters = append(awaited.Voters, helper)
+	}
+	return awaited
+}
+
+// awaitedHelper returns the browser that is to answer this device's mailed request for a history or keys, or zero. Those
+// that have been members longest take turns, a day each.
+func awaitedHelper(c *Chat) demes.DeviceID {
+	since, isWaiting := c.mailbox.AwaitsHistoryOrKeys()
+	if !isWaiting || len(c.peers.ConnectedMembers()) > 0 {
+		return demes.DeviceID{}
+	}
+	state, self := c.facts.State(), c.facts.Self()
+	helpers := slices.DeleteFunc(demes.SortedDevices(state.Members), func(d demes.DeviceID) bool {
+		m := state.Members[d]
+		return d == self || !m.IsBrowser() || wire.IsRequest(m.Addresses) || c.roster.IsOut(d)
+	})
+	if len(helpers) == 0 {
+		return demes.DeviceID{}
+	}
+	slices.SortStableFunc(helpers, func(a, b demes.DeviceID) int {
+		return cmp.Compare(state.Members[a].SinceIndex, state.Members[b].SinceIndex)
+	})
+	days := max(c.facts.Now().Wall-since, 0) / dayMs
+	return helpers[days%int64(len(helpers))]
+}
+
+const dayMs = 24 * 3_600_000
 
 // awaitedVoters returns the unlinked browsers for whose votes a join or removal waits.
 func awaitedVoters(c *Chat) server.Awaited {

@@ -62,7 +62,8 @@ func TestTheShellNamesHowManyMessagesItErasesOrHandsOver(t *testing.T) {
 		s.wantShown("chat import first.txt --dry-run", "imported already")
 		s.run("chat", "import", "later.txt")
 		s.rest()
-		s.wantShown("invite", "This link shares 2 imported messages")
+		s.run("chat", "settings", "--history", "on")
+		s.wantShown("invite", "2 of them imported")
 		s.wantShown("chat clear", "3 of them imported")
 		s.wantShown("chat delete", "3 of them imported")
 
@@ -78,6 +79,7 @@ func TestTheShellNamesHowManyMessagesItErasesOrHandsOver(t *testing.T) {
 
 		s.ann.Found("Geese")
 		s.run("chat", "import", "first.txt", "--share", "-c", "Geese")
+		s.run("chat", "settings", "--history", "on", "-c", "Geese")
 		s.wantShown("member add Bo -c Geese", "2 of them imported")
 	})
 }

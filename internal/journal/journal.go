@@ -9,6 +9,8 @@
 package journal
 
 import (
+	"errors"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/storekey"
 )
@@ -195,4 +197,9 @@ type Log interface {
 	// ones in index order, without void ones, then the others in provisional order. Without targets it returns the
 	// amends of the chat itself.
 	Amends(chat demes.ChatID, targets []demes.EventID) ([]Entry, error)
+}
+
+// IsStorageError reports whether err means that the disk is full or failing. That can pass, so it is no final answer.
+func IsStorageError(err error) bool {
+	return errors.Is(err, &demes.Error{Code: demes.CodeStorage}) || errors.Is(err, &demes.Error{Code: demes.CodeStorageFull})
 }

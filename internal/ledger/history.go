@@ -54,6 +54,9 @@ func (s *State) InviteOf(author demes.DeviceID, m *wire.Invite) *Invite {
 	}
 	invite.BySetting = m.GetBySetting() || m.GetHistory()
 	invite.Guest = demes.AccountID(wire.HashOf(m.GetGuest()))
+	if invite.IsByName() && wire.ValidName(m.GetGuestName()) {
+		invite.GuestName = m.GetGuestName()
+	}
 	switch {
 	case !invite.IsByName():
 	case m.GetShownFrom() == 0:

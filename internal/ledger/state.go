@@ -131,6 +131,7 @@ type Invite struct {
 	BySetting bool // the chat's setting decides on earlier messages
 
 	Guest     demes.AccountID // the only person whom it admits; zero: anybody
+	GuestName string          // as its author knows that person
 	GuestFrom uint64          // the index at which that person was added
 	Position  uint64          // of the log at GuestFrom; 0 if that is unknown
 }
@@ -256,7 +257,7 @@ func readInstant(m *wire.Instant) Instant { return Instant{Ms: m.GetMs(), Index:
 func (i *Invite) encode(key [32]byte) *wire.InviteState {
 	out := &wire.InviteState{
 		InviteKey: key[:], Author: i.Author[:], UsesLeft: i.UsesLeft, NotAfterMs: i.NotAfter, Keeper: i.Keeper,
-		History: i.History, BySetting: i.BySetting, ShownFrom: i.GuestFrom, Position: i.Position,
+		History: i.History, BySetting: i.BySetting, ShownFrom: i.GuestFrom, Position: i.Position, GuestName: i.GuestName,
 	}
 	if i.IsByName() {
 		out.Guest = i.Guest[:]
@@ -334,7 +335,7 @@ func decode(checker wire.Checker, state *wire.State) (*State, error) {
 		s.Invites[key] = &Invite{
 			Author: wire.Device(i.GetAuthor()), UsesLeft: i.GetUsesLeft(), NotAfter: i.GetNotAfterMs(), Keeper: i.GetKeeper(),
 			History: i.GetHistory(), BySetting: i.GetBySetting(),
-			Guest: demes.AccountID(wire.HashOf(i.GetGuest())), GuestFrom: i.GetShownFrom(), Position: i.GetPosition(),
+			Guest: demes.AccountID(wire.HashOf(i.GetGuest())), GuestName: i.GetGuestName(), GuestFrom: i.GetShownFrom(), Position: i.GetPosition(),
 		}
 	}
 	s.Plan = readRanks(state.GetPlan())

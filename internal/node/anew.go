@@ -7,19 +7,14 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/anew"
-	"github.com/demes-chat/demes/internal/node/invites"
 )
 
 // StartAnew founds a chat like a group, and invites its people except some. Any member may. The new chat begins with
 // text as the user's message, or without one with an English sentence that names the left-out. Nothing is written in
 // the old chat.
 func (cs *chats) StartAnew(ctx context.Context, oldID demes.ChatID, without []demes.AccountID, text string) (demes.ChatView, error) {
-	var picture []byte
 	old, err := readChat(ctx, cs, oldID, func(r *runner, c *chat.Chat) (demes.ChatView, error) {
 		v := r.feed.Build(c)
-		if v.Picture != "" {
-			picture = c.Views().Provisional().Picture(v.Picture)
-		}
 		if c.Facts().IsKeeper() {
 			return v, demes.Problem(demes.CodeNotAllowed, "Only members can start a group anew", "This device is a server, or is not in the chat any more.")
 		}
@@ -35,26 +30,42 @@ func (cs *chats) StartAnew(ctx context.Context, oldID demes.ChatID, without []de
 	if err != nil {
 		return demes.ChatView{}, err
 	}
-	fresh, guests, err := cs.foundFor(ctx, titleAnew(old, len(plan.Invited)), plan.Invited)
-	if err != nil {
-		return demes.ChatView{}, err
-	}
+	return cs.foundByPlan(ctx, &founding{
+		Title: titleAnew(old, len(plan.Invited)), People: plan.Invited,
+		Anew: &anewPlan{Old: oldID, LeftOut: plan.LeftOut, Text: cmp.Or(text, plan.Text)},
+	})
+}
+
+// anewPlan is the part of a founding that replaces a group. It is stored as JSON under its field names.
+type anewPlan struct {
+	Old     demes.ChatID
+	LeftOut []demes.AccountID
+	Text    string // of the first message
+}
+
+// copyOld gives a new chat what it takes over from the one that it replaces. It skips what is done already.
+func (cs *chats) copyOld(ctx context.Context, fresh demes.ChatView, plan *anewPlan) error {
 	id, _ := demes.ParseChatID(fresh.ID) // the node wrote it
-	steps := []func() error{
-		func() error { return cs.copyBoard(ctx, id, old, picture, plan.LeftOut) },
-		func() error { return cs.serverRequests.AddLike(ctx, id, old) },
-		func() error { return cs.inheritFrom(ctx, id, oldID) },
-		func() error { return cs.sendFirst(ctx, id, cmp.Or(text, plan.Text)) }, // before a timer is set
-		func() error { return cs.copySettings(ctx, id, anew.Settings(old.Settings, fresh.Settings)) },
-		func() error { return cs.addPeople(ctx, id, plan.Invited, invites.AtFounding, guests) },
-	}
-	for _, step := range steps {
-		if err := step(); err != nil {
-			_ = cs.mutate(context.WithoutCancel(ctx), id, (*chat.Chat).Leave) // the old chat must not point to half a group
-			return demes.ChatView{}, err
+	var picture []byte
+	old, err := readChat(ctx, cs, plan.Old, func(r *runner, c *chat.Chat) (demes.ChatView, error) {
+		v := r.feed.Build(c)
+		if v.Picture != "" {
+			picture = c.Views().Provisional().Picture(v.Picture)
 		}
+		return v, nil
+	})
+	if err == nil && fresh.Anew == nil {
+		err = cs.copyBoard(ctx, id, old, picture, plan.LeftOut)
 	}
-	return cs.Chat(ctx, id)
+	if err != nil {
+		return err
+	}
+	return inOrder(
+		func() error { return cs.serverRequests.AddLike(ctx, id, old) },
+		func() error { return cs.inheritFrom(ctx, id, plan.Old) },
+		func() error { return cs.sendFirst(ctx, id, plan.Text) }, // before a timer is set
+		func() error { return cs.copySettings(ctx, id, anew.Settings(old.Settings, fresh.Settings)) },
+	)
 }
 
 // successor implements session.Config.Successor.
@@ -93,7 +104,7 @@ func (cs *chats) copyBoard(ctx context.Context, id demes.ChatID, old demes.ChatV
 }
 
 func (cs *chats) sendFirst(ctx context.Context, id demes.ChatID, text string) error {
-	_, err := cs.SendMessage(ctx, id, text, nil, "")
+	_, err := cs.SendMessage(ctx, id, text, nil, "the first message of a group that starts anew")
 	return err
 }
 

@@ -133,6 +133,8 @@ func (a *announcer) announce(ctx context.Context) {
 	a.applyMailedSyncs(ctx)
 	a.acceptMailedOffers(ctx)
 	a.chats.reviewPrepared(ctx) // after the offers, which may need the secrets that it evicts
+	a.chats.resumeFoundings(ctx)
+	a.chats.adoptStrandedGuests(ctx)
 	if err := a.chats.offers.Send(ctx); err != nil {
 		a.chats.log.Warn("an offer stays open", "err", err)
 		return

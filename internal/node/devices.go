@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -220,14 +221,14 @@ func (cs *chats) rejoinInfo(ctx context.Context, oldDeviceID string) (all []prof
 		if isUnknownChat(err) {
 			continue
 		}
-		isTransient := isStorageError(err) || errors.Is(err, demes.ShuttingDown())
+		isTransient := journal.IsStorageError(err) || errors.Is(err, demes.ShuttingDown())
 		if err != nil && (oldDeviceID == "" || !isTransient) { // the chat has stopped here, but another device may do better
 			one, err = r.storedJoinInfo()
 		}
 		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
-		case isStorageError(err) || errors.Is(err, demes.ShuttingDown()): // the chat may be intact, and must not be left out unnoticed
+		case journal.IsStorageError(err) || errors.Is(err, demes.ShuttingDown()): // the chat may be intact, and must not be left out unnoticed
 			return nil, err
 		case err != nil: // the other chats are still added
 			cs.log.Warn("another device cannot return to a chat", "chat", r.id.Short(), "err", err)
@@ -292,8 +293,9 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 			}
 		}
 		added := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: r.feed.Build(c).Title, Contacts: contacts}
-		if invitee, isPrivate := cs.offers.PrivateInvitee(r.id, offeredChat(c)); isPrivate {
-			added.Invitee = invitee[:]
+		for _, person := range cs.offers.Of(r.id) {
+			invitee, _ := demes.ParseAccountID(person.Account) // this device wrote it
+			added.Invitee = append(added.Invitee, invitee[:]...)
 		}
 		if relays := cs.mail.ForOwnDevice(c.Mailbox().Relays()); len(relays) > 0 {
 			added.Relays, added.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())

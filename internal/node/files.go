@@ -21,6 +21,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/files/thumbnail"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -174,7 +175,7 @@ func (cs *chats) SendFile(ctx context.Context, id demes.ChatID, file demes.NewFi
 	sent, err := cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
 		return sendStored(c, now, []storedFile{stored}, file.Caption, file.ReplyTo, key)
 	})
-	if !isStorageError(err) { // otherwise the message is persisted later
+	if !journal.IsStorageError(err) { // otherwise the message is persisted later
 		cs.removeIfUnused(stored) // deletes the file if it was not sent, or an earlier call sent the message
 	}
 	if len(sent.Files) == 1 {
@@ -182,11 +183,6 @@ func (cs *chats) SendFile(ctx context.Context, id demes.ChatID, file demes.NewFi
 		sent.Files[0].Place = stored.place
 	}
 	return sent, err
-}
-
-// isStorageError reports whether err means that the disk is full or failing.
-func isStorageError(err error) bool {
-	return errors.Is(err, &demes.Error{Code: demes.CodeStorage}) || errors.Is(err, &demes.Error{Code: demes.CodeStorageFull})
 }
 
 var errFileTooLarge = demes.Problem(demes.CodeFileTooLarge, "This file is too large", "A file can have up to 2 GB. Send the file in parts.")

@@ -97,7 +97,11 @@ var routes = map[string]route{
 		},
 	},
 	"Frame.offer": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-		r.mailedOffers.add(from, f.GetOffer(), MaxBrought)
+		offer := mailedOffer{link: f.GetOffer()}
+		if roster := r.chat.Roster(); roster.HasLeftFreely(from) && !r.consent.IsRequest(r.id) {
+			offer.leaver = roster.PersonOf(from)
+		}
+		r.mailedOffers.add(from, offer, MaxBrought)
 		return nil
 	}},
 	"Frame.prepared": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {

@@ -45,7 +45,7 @@ func (cs *chats) inviteByName(ctx context.Context, id demes.ChatID, secret []byt
 		return "", err
 	}
 	link, _, err := cs.makeLink(ctx, id, secret, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
-		return c.At(now).Outbox().InviteByName(key, uint32(guest.Devices), validFor.Milliseconds(), guest.Account, guest.AddedAt)
+		return c.At(now).Outbox().InviteByName(key, uint32(guest.Devices), validFor.Milliseconds(), guest.Account, guest.Name, guest.AddedAt)
 	})
 	return link, err
 }

@@ -73,7 +73,7 @@ func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, addres
 		return d.chats.handleAccountFile(ctx, from, ask)
 	}
 	if link := request.GetOffer(); link != nil {
-		return d.announcer.handleOffer(ctx, from, link)
+		return d.announcer.handleOffer(ctx, from, link, demes.AccountID{})
 	}
 	if own := request.GetOwn(); own != nil {
 		return d.announcer.handleOwnChat(ctx, from, own)

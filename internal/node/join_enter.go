@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -74,18 +75,21 @@ func (e *joinChats) Delete(ctx context.Context, id demes.ChatID) error {
 	return e.delete(ctx, r)
 }
 
-// InheritOffer shares the duty to invite the other person of a private chat to which this device has returned. Only
-// the user's own devices can name that person.
+// InheritOffer shares the duty to invite people to a chat to which this device has returned. Only the user's own devices
+// can name them.
 func (e *joinChats) InheritOffer(ctx context.Context, id demes.ChatID, one profile.Return) error {
-	account, isNamed := wire.Bytes32(one.Invitee)
-	if !isNamed || one.Offered {
+	if len(one.Invitee) == 0 || one.Offered {
 		return nil
 	}
-	invitee := demes.PersonView{Account: demes.AccountID(account).String()}
-	invitee.Name = cmp.Or(e.nameOf(invitee.Account), one.Title) // a private chat is named after its invitee
-	err := e.offers.Inherit(id, invitee)
-	e.publishMembers(ctx, id)
-	return err
+	defer e.publishMembers(ctx, id)
+	for raw := range slices.Chunk(one.Invitee, len(demes.AccountID{})) {
+		invitee := demes.PersonView{Account: demes.AccountID(wire.HashOf(raw)).String()}
+		invitee.Name = cmp.Or(e.nameOf(invitee.Account), one.Title) // a private chat is named after its invitee
+		if err := e.offers.Inherit(id, invitee); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // isMemberAnd reports whether this device is a member of the given chat and the chat satisfies the given

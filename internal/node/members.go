@@ -49,6 +49,7 @@ func (r *runner) cacheMembers() {
 		next.active, next.people, next.sinceMs = activeMembers(c), devicesByAccount(c), earliestJoin(c)
 	}
 	r.members.Store(next)
+	r.hasStrandedGuest.Store(next.isLive && !c.Facts().IsKeeper() && len(strandedGuests(c)) > 0)
 	r.deviceUpdates.Wake()
 	if r.drive != nil {
 		r.inDrive.Store(replicationInfo(c, r.me.Device))

@@ -20,19 +20,23 @@ func (n *Node) Rename(ctx context.Context, name string) error {
 	n.hub.Publish(demes.LiveEvent{Type: "account"})
 	var problems []error
 	for _, r := range n.runners() {
-		err := n.change(ctx, r.id, func(r *runner, c *chat.Chat, now demes.Now) error {
-			for _, m := range c.Facts().State().Members {
-				if m.Account == n.me.Account && m.Name != n.me.Name() {
-					return r.announceName(now, n.addresses())
-				}
-			}
-			return nil
-		})
-		if !isUnknownChat(err) {
+		if err := n.announceNameIn(ctx, r.id); !isUnknownChat(err) {
 			problems = append(problems, err)
 		}
 	}
 	return errors.Join(problems...)
+}
+
+// announceNameIn announces the user's name in a chat that has another.
+func (cs *chats) announceNameIn(ctx context.Context, id demes.ChatID) error {
+	return cs.change(ctx, id, func(r *runner, c *chat.Chat, now demes.Now) error {
+		for _, m := range c.Facts().State().Members {
+			if m.Account == cs.me.Account && m.Name != cs.me.Name() {
+				return r.announceName(now, cs.addresses())
+			}
+		}
+		return nil
+	})
 }
 
 // announceName queues an event that sets the user's display name in the chat. It does nothing if that name is
@@ -67,7 +71,7 @@ func (r *runner) syncName(now demes.Now) {
 			r.hub.Publish(demes.LiveEvent{Type: "account"})
 			r.profileChanged()
 		}
-	case me == nil || own.GetChosenMs() <= me.SinceMs:
+	case me == nil || own.GetChosenMs() <= me.SinceMs && !wire.IsRequest(me.Addresses): // a prepared request can be months old
 	case me.Name != own.GetName() || r.chat.Roster().Name(r.me.Device) != own.GetName():
 		_ = r.announceName(now, me.Addresses) // if the chat rejects it now, it is retried in the next turn
 	case there.GetChosenMs() == own.GetChosenMs():

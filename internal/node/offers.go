@@ -87,7 +87,7 @@ func offeredChat(c *chat.Chat) invites.Chat {
 	}
 	for d, m := range c.Facts().State().Members {
 		presence := invites.Admitted
-		if c.HasHeardFrom(d) {
+		if m.LastSeq > 0 || c.HasHeardFrom(d) {
 			presence = invites.Entered
 		}
 		out.People[m.Account] = max(out.People[m.Account], presence)
@@ -116,24 +116,32 @@ func (o offerer) Status(ctx context.Context, id demes.ChatID, key [32]byte, invi
 	})
 }
 
-// InheritedStatus is like Status for the invites that the user's other devices have made for a private chat. They are
-// renewable once all have expired, or their devices are revoked. That holds for a used one too, because its guest
-// believes only the devices that the link names.
+// InheritedStatus is like Status for the invites that other devices have made for a person. They are renewable once all
+// have expired, or their devices are gone. That holds for a used one too, because its guest believes only the devices
+// that the link names.
 func (o offerer) InheritedStatus(ctx context.Context, id demes.ChatID, invited demes.AccountID) (invites.Status, error) {
 	return readChat(ctx, o.chats, id, func(_ *runner, c *chat.Chat) (invites.Status, error) {
 		isByUser := func(why *wire.CancelledInvite) bool { return !why.GetRemoval() }
-		isForGuest := func(i membership.Invite) bool { return !i.Keeper }
 		wasMember := c.Roster().HasLeftSince(invited, 0, demes.DeviceID{}) || c.Roster().WasRemoved(invited)
-		awaitsWelcome := isAdmitted(c, invited) && !hasRevokedDevice(c)
+		isStranded := slices.Contains(strandedGuests(c), invited)
+		awaitsWelcome := isAdmitted(c, invited) && !hasRevokedDevice(c) && !isStranded
 		switch {
-		case wasMember:
+		case wasMember || !c.Facts().State().MayInvite(c.Facts().Self()):
 			return invites.Cancelled, nil
-		case awaitsWelcome || slices.ContainsFunc(c.Membership().Invites(), isForGuest):
+		case awaitsWelcome || hasInviteFor(c, invited):
 			return invites.Valid, nil
-		case slices.ContainsFunc(c.Roster().Excluded().GetInvites(), isByUser):
+		case !isStranded && slices.ContainsFunc(c.Roster().Excluded().GetInvites(), isByUser):
 			return invites.Cancelled, nil
 		}
 		return invites.Renewable, nil
+	})
+}
+
+// hasInviteFor reports whether a chat has an open invite that is meant for a person.
+func hasInviteFor(c *chat.Chat, person demes.AccountID) bool {
+	return slices.ContainsFunc(c.Membership().Invites(), func(i membership.Invite) bool {
+		isUnnamed := i.Guest == demes.AccountID{} && !i.Keeper // as earlier releases made them for a private chat
+		return i.Guest == person || isUnnamed && c.IsUntitled()
 	})
 }
 
@@ -193,7 +201,8 @@ func (o offerer) Offer(ctx context.Context, to demes.AccountID, question []byte)
 
 // handleOffer starts joining a chat to which a member of another shared chat has invited the user, and returns the
 // encoded response. It refuses if the inviter is blocked or a stranger, or if the user has left or deleted the offered chat.
-func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *wire.Link) []byte {
+// See mailedOffer for leaver.
+func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *wire.Link, leaver demes.AccountID) []byte {
 	id := demes.ChatID(wire.HashOf(link.GetChat()))
 	r := a.chats.runner(id)
 	by := demes.AccountID(wire.HashOf(link.GetAccount()))
@@ -203,7 +212,8 @@ func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *
 			shared++
 		}
 	}
-	mayOffer := shared > 0 && shared < MaxBrought && a.chats.mayBringChats(by) && !a.chats.consent.IsBlocked(by)
+	isKnown := shared > 0 && a.chats.mayBringChats(by) || leaver == by && by != demes.AccountID{}
+	mayOffer := isKnown && shared < MaxBrought && !a.chats.consent.IsBlocked(by)
 	wasLeft := r != nil && !r.isLive() || a.chats.isDeleted(id)
 	if !mayOffer || wasLeft || a.chats.keeper {
 		return refusal(demes.CodeRefused)

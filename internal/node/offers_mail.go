@@ -23,6 +23,12 @@ type mailed[T any] struct {
 	body T
 }
 
+// mailedOffer is an offer that has come in a letter.
+type mailedOffer struct {
+	link   *wire.Link
+	leaver demes.AccountID // its sender, if that has left the accepted chat in which it came
+}
+
 // mailedQueue passes mailed frames to the announcer's goroutine, because handling them must not block a chat's
 // goroutine. It is safe for concurrent use.
 type mailedQueue[T any] struct {
@@ -57,7 +63,7 @@ func (q *mailedQueue[T]) drain() []mailed[T] {
 // No response is sent: the inviter sees only the resulting join request, if any.
 func (a *announcer) acceptMailedOffers(ctx context.Context) {
 	for _, offer := range a.chats.mailedOffers.drain() {
-		a.handleOffer(ctx, offer.from, offer.body)
+		a.handleOffer(ctx, offer.from, offer.body.link, offer.body.leaver)
 	}
 }
 

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/node/invites"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // InviteID returns the id of the invite in an invite link, or "" if link is not one.
@@ -38,8 +40,11 @@ func (cs *chats) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvi
 			out = append(out, demes.OpenInviteView{
 				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Roster().Name(i.Author)}, UsesLeft: int(i.UsesLeft),
 				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: !i.Keeper && c.Facts().State().SharesHistory(&i.Invite), Keeper: i.Keeper,
-				For: named[i.Key], CanCancel: at < len(revocable) && c.Membership().MayRevoke(c.Facts().Self(), i.Author),
+				For: cmp.Or(named[i.Key], wire.GetLine(i.GuestName)), CanCancel: at < len(revocable) && c.Membership().MayRevoke(c.Facts().Self(), i.Author),
 			})
+			if i.IsByName() {
+				out[len(out)-1].Account = i.Guest.String()
+			}
 		}
 		return out, nil
 	})

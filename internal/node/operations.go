@@ -95,26 +95,26 @@ func randomNonce() (nonce [16]byte) {
 // found creates and persists a chat in its lobby (waiting room) phase, and returns its state for the UI. nonce
 // makes the chat's id unique.
 func (cs *chats) found(ctx context.Context, title string, nonce [16]byte) (demes.ChatView, error) {
-	if err := cs.checkCanAdd(); err != nil {
-		return demes.ChatView{}, err
-	}
-	if cs.keeper {
-		return demes.ChatView{}, demes.Problem(demes.CodeNotAllowed, "A server cannot create chats", "Create the chat on your own computer, and invite the server.")
-	}
-	c, err := chat.Create(cs.chatConfig(), cs.now(), title, cs.me.Name(), nonce, cs.addresses())
+	c, err := cs.create(title, nonce)
 	if err != nil {
 		return demes.ChatView{}, err
 	}
-	return cs.launchFounded(ctx, c)
-}
-
-// launchFounded starts and persists a chat that this device has just created.
-func (cs *chats) launchFounded(ctx context.Context, c *chat.Chat) (demes.ChatView, error) {
 	r, err := cs.startNew(ctx, c)
 	if err != nil {
 		return demes.ChatView{}, err
 	}
 	return cs.Chat(ctx, r.id)
+}
+
+// create returns a new chat, which is not persisted yet.
+func (cs *chats) create(title string, nonce [16]byte) (*chat.Chat, error) {
+	if err := cs.checkCanAdd(); err != nil {
+		return nil, err
+	}
+	if cs.keeper {
+		return nil, demes.Problem(demes.CodeNotAllowed, "A server cannot create chats", "Create the chat on your own computer, and invite the server.")
+	}
+	return chat.Create(cs.chatConfig(), cs.now(), title, cs.me.Name(), nonce, cs.addresses())
 }
 
 // FoundLive creates a chat and starts it at once, skipping the waiting room. The founder can write immediately,

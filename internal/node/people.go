@@ -103,26 +103,7 @@ func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.
 	if err := cs.checkCanInviteAll(people); err != nil {
 		return demes.ChatView{}, err
 	}
-	v, guests, err := cs.foundFor(ctx, title, people)
-	if err != nil {
-		return v, err
-	}
-	id, err := demes.ParseChatID(v.ID)
-	if err != nil {
-		return v, err
-	}
-	if withServer {
-		if err := cs.AddHomeServer(ctx, id); err != nil {
-			return v, err
-		}
-	}
-	if err := cs.inheritMailbox(ctx, id, people); err != nil {
-		return v, err
-	}
-	if err := cs.addPeople(ctx, id, people, invites.AtFounding, guests); err != nil {
-		return v, err
-	}
-	return cs.Chat(ctx, id)
+	return cs.foundByPlan(ctx, &founding{Title: title, People: people, WithServer: withServer})
 }
 
 // untitledChatWith returns the untitled chat of the user and exactly these people, or nil if there is none. If they
@@ -183,8 +164,11 @@ func (cs *chats) AddPeople(ctx context.Context, id demes.ChatID, people []demes.
 }
 
 // addPeople is AddPeople for a chat that some guests have asked to join in advance.
-func (cs *chats) addPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, addedAt uint64, guests map[demes.AccountID]prepared.Guest) error {
-	r, err := cs.find(id)
+func (cs *chats) addPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, addedAt uint64, guests map[string]prepared.Guest) error {
+	if _, err := cs.find(id); err != nil {
+		return err
+	}
+	state, err := offerer{cs}.State(ctx, id)
 	if err != nil {
 		return err
 	}
@@ -192,19 +176,18 @@ func (cs *chats) addPeople(ctx context.Context, id demes.ChatID, people []demes.
 		if err := cs.checkCanInviteDirectly(account); err != nil {
 			return err
 		}
-		isMember := slices.ContainsFunc(r.feed.Last().Members, func(m demes.MemberView) bool { return m.Account == account.String() })
-		if isMember || slices.Contains(cs.offers.ProgressOf(id).Prepared, account.String()) {
+		if state.People[account] == invites.Entered || slices.Contains(cs.offers.ProgressOf(id).Prepared, account.String()) {
 			continue
 		}
 		if err := cs.ensureMailboxFor(ctx, id, account); err != nil {
 			return err
 		}
 		person := demes.PersonView{Account: account.String(), Name: cs.nameOf(account.String())}
-		named := invites.Guest{Account: account, Devices: max(len(cs.devicesOf(account)), 1), AddedAt: addedAt}
-		if guest, hasAsked := guests[account]; hasAsked {
+		named := invites.Guest{Account: account, Name: person.Name, Devices: max(len(cs.devicesOf(account)), 1), AddedAt: addedAt}
+		if guest, hasAsked := guests[account.String()]; hasAsked {
 			err = cs.invitePrepared(ctx, id, person, named, guest)
 		} else {
-			err = cs.offers.Add(ctx, id, named, person.Name)
+			err = cs.offers.Add(ctx, id, named)
 		}
 		if err != nil {
 			return err

@@ -94,35 +94,6 @@ func (cs *chats) reviewPrepared(ctx context.Context) {
 	cs.preparedChats.Review(ctx)
 }
 
-// foundFor founds a live chat for some people. It uses a prepared chat if any of them has answered for one, and then
-// returns their answers.
-func (cs *chats) foundFor(ctx context.Context, title string, people []demes.AccountID) (demes.ChatView, map[demes.AccountID]prepared.Guest, error) {
-	var taken *prepared.Taken
-	err := cs.checkCanAdd()
-	if err == nil && (title == "" || wire.ValidTitle(title)) {
-		taken, err = cs.preparedChats.Take(title != "", people)
-	}
-	if err != nil || taken == nil {
-		v, err := cs.FoundLive(ctx, title) // it reports what the user can mend
-		return v, nil, err
-	}
-	c, err := chat.CreatePrepared(cs.chatConfig(), cs.now(), taken.Founding)
-	if err != nil {
-		return demes.ChatView{}, nil, err
-	}
-	v, err := cs.launchFounded(ctx, c)
-	if err == nil {
-		v, err = cs.withDefaultWebApp(ctx, v)
-	}
-	if err == nil {
-		v, err = cs.startAlone(ctx, v)
-	}
-	if err == nil && title != "" && title != chat.UntitledGroup {
-		err = cs.Retitle(ctx, taken.ID, title)
-	}
-	return v, taken.Guests, err
-}
-
 // invitePrepared writes the invite with which a person has asked to join a prepared chat, and queues its offer. One use
 // is left, so that the invitation can be cancelled.
 func (cs *chats) invitePrepared(ctx context.Context, id demes.ChatID, to demes.PersonView, named invites.Guest, guest prepared.Guest) error {

@@ -188,7 +188,7 @@ func (n *Node) openComponents() (err error) {
 	if err != nil {
 		return fmt.Errorf("open offers: %w", err)
 	}
-	if err := n.openPrepared(); err != nil {
+	if err := errors.Join(n.openPrepared(), n.foundings.load(n.store)); err != nil {
 		return fmt.Errorf("open prepared chats: %w", err)
 	}
 	n.serverRequests = servers.OpenRequests(servers.Config{Values: n.store, Chats: serverChooser{offerer{n.chats}}, Now: n.now, Log: n.log})

@@ -102,7 +102,8 @@ func (r *relay) awaitResponse(g *mailGuest) {
 	a, now := g.attempt, g.clock().Wall
 	secrets := g.route.Secrets(now)
 	for _, l := range r.lettersFor(g.Node, secrets, a.cursor) {
-		a.isPosted = a.Step(l.raw) || a.isPosted
+		a.Step(l.raw)
+		a.isPosted = a.isPosted || a.IsPosted()
 	}
 	a.cursor = len(r.letters)
 	switch answer, from := a.Result(true); {

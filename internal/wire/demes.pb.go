@@ -2378,6 +2378,7 @@ type Invite struct {
 	BySetting     bool                   `protobuf:"varint,5,opt,name=by_setting,json=bySetting,proto3" json:"by_setting,omitempty"` // the chat's setting decides on earlier messages; retires history
 	Guest         []byte                 `protobuf:"bytes,6,opt,name=guest,proto3" json:"guest,omitempty"`                           // the only account that it admits; empty: any. Retires prologue
 	ShownFrom     uint64                 `protobuf:"varint,7,opt,name=shown_from,json=shownFrom,proto3" json:"shown_from,omitempty"` // with guest: where that person was added; 0: here
+	GuestName     string                 `protobuf:"bytes,8,opt,name=guest_name,json=guestName,proto3" json:"guest_name,omitempty"`  // with guest, for the other members. No field can go: none names somebody who is no member
 	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`                       // it lets in only keepers
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2460,6 +2461,13 @@ func (x *Invite) GetShownFrom() uint64 {
 		return x.ShownFrom
 	}
 	return 0
+}
+
+func (x *Invite) GetGuestName() string {
+	if x != nil {
+		return x.GuestName
+	}
+	return ""
 }
 
 func (x *Invite) GetKeeper() bool {
@@ -6051,6 +6059,7 @@ type InviteState struct {
 	Guest         []byte                 `protobuf:"bytes,7,opt,name=guest,proto3" json:"guest,omitempty"`
 	ShownFrom     uint64                 `protobuf:"varint,8,opt,name=shown_from,json=shownFrom,proto3" json:"shown_from,omitempty"`
 	Position      uint64                 `protobuf:"varint,9,opt,name=position,proto3" json:"position,omitempty"` // with guest: the state's position at shown_from, or 0 if that is unknown
+	GuestName     string                 `protobuf:"bytes,10,opt,name=guest_name,json=guestName,proto3" json:"guest_name,omitempty"`
 	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6147,6 +6156,13 @@ func (x *InviteState) GetPosition() uint64 {
 		return x.Position
 	}
 	return 0
+}
+
+func (x *InviteState) GetGuestName() string {
+	if x != nil {
+		return x.GuestName
+	}
+	return ""
 }
 
 func (x *InviteState) GetKeeper() bool {
@@ -7645,7 +7661,7 @@ type PushNote struct {
 	Blocked        [][]byte               `protobuf:"bytes,3,rep,name=blocked,proto3" json:"blocked,omitempty"`                                         // devices whose people must not wake the sender
 	Held           []*Mark                `protobuf:"bytes,4,rep,name=held,proto3" json:"held,omitempty"`                                               // the last message that the sender holds of each author, without hash
 	Message        uint64                 `protobuf:"varint,5,opt,name=message,proto3" json:"message,omitempty"`                                        // the sequence number of a message that the sender has posted in a letter
-	Awaited        [][]byte               `protobuf:"bytes,6,rep,name=awaited,proto3" json:"awaited,omitempty"`                                         // the voters for whom a join or removal waits
+	Awaited        [][]byte               `protobuf:"bytes,6,rep,name=awaited,proto3" json:"awaited,omitempty"`                                         // the voters for whom a join or removal waits, and who is to send a history or keys
 	Limited        bool                   `protobuf:"varint,7,opt,name=limited,proto3" json:"limited,omitempty"`                                        // the subscription is not for this chat's messages, calls and votes
 	AwaitsFirst    bool                   `protobuf:"varint,8,opt,name=awaits_first,json=awaitsFirst,proto3" json:"awaits_first,omitempty"`             // with limited: but it is for the next message
 	Lasting        bool                   `protobuf:"varint,9,opt,name=lasting,proto3" json:"lasting,omitempty"`                                        // it is also for the sender's later chats at this server
@@ -14529,7 +14545,7 @@ type AddedChat struct {
 	Again         bool                   `protobuf:"varint,5,opt,name=again,proto3" json:"again,omitempty"`                         // the receiver has left it with its person, who is back
 	Relays        []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`                        // of its mailbox
 	ReturnKey     []byte                 `protobuf:"bytes,7,opt,name=return_key,json=returnKey,proto3" json:"return_key,omitempty"` // with relays: gives the secrets of its return box
-	Invitee       []byte                 `protobuf:"bytes,8,opt,name=invitee,proto3" json:"invitee,omitempty"`                      // of a private chat: the account that has not joined yet
+	Invitee       []byte                 `protobuf:"bytes,8,opt,name=invitee,proto3" json:"invitee,omitempty"`                      // the accounts whose offers are open, 32 bytes each
 	Server        []byte                 `protobuf:"bytes,9,opt,name=server,proto3" json:"server,omitempty"`                        // with relays: the keeper that takes a returning device's subscription
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -15973,6 +15989,7 @@ type FileKnown struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Held          []uint32               `protobuf:"varint,2,rep,packed,name=held,proto3" json:"held,omitempty"`               // by these devices, counted from 0
+	Done          []uint32               `protobuf:"varint,7,rep,packed,name=done,proto3" json:"done,omitempty"`               // these have held it, and deleted it. Only stored, so it retires no field
 	Size          uint64                 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`                      // only on a keeper, like all that follows
 	Wanted        []uint32               `protobuf:"varint,4,rep,packed,name=wanted,proto3" json:"wanted,omitempty"`           // these devices say that a message has it
 	Gone          []uint32               `protobuf:"varint,5,rep,packed,name=gone,proto3" json:"gone,omitempty"`               // these said so, and do not any more
@@ -16021,6 +16038,13 @@ func (x *FileKnown) GetId() []byte {
 func (x *FileKnown) GetHeld() []uint32 {
 	if x != nil {
 		return x.Held
+	}
+	return nil
+}
+
+func (x *FileKnown) GetDone() []uint32 {
+	if x != nil {
+		return x.Done
 	}
 	return nil
 }
@@ -16469,7 +16493,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04kind\"C\n" +
 	"\vKeeperPlace\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
-	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xf5\x01\n" +
+	"\taddresses\x18\x02 \x03(\tR\taddresses\"\x94\x02\n" +
 	"\x06Invite\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x12\n" +
@@ -16481,7 +16505,9 @@ const file_demes_proto_rawDesc = "" +
 	"by_setting\x18\x05 \x01(\bR\tbySetting\x12\x14\n" +
 	"\x05guest\x18\x06 \x01(\fR\x05guest\x12\x1d\n" +
 	"\n" +
-	"shown_from\x18\a \x01(\x04R\tshownFrom\x12\x16\n" +
+	"shown_from\x18\a \x01(\x04R\tshownFrom\x12\x1d\n" +
+	"\n" +
+	"guest_name\x18\b \x01(\tR\tguestName\x12\x16\n" +
 	"\x06keeper\x18\x14 \x01(\bR\x06keeperJ\x06\b\x84\a\x10\x85\aR\bprologue\"<\n" +
 	"\rHistoryChoice\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x1b\n" +
@@ -16772,7 +16798,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12\x14\n" +
 	"\x05index\x18\x05 \x01(\x04R\x05index\x12\x18\n" +
 	"\arevoked\x18\x06 \x01(\bR\arevoked\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xa5\x02\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xc4\x02\n" +
 	"\vInviteState\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x16\n" +
@@ -16786,7 +16812,10 @@ const file_demes_proto_rawDesc = "" +
 	"\x05guest\x18\a \x01(\fR\x05guest\x12\x1d\n" +
 	"\n" +
 	"shown_from\x18\b \x01(\x04R\tshownFrom\x12\x1a\n" +
-	"\bposition\x18\t \x01(\x04R\bposition\x12\x16\n" +
+	"\bposition\x18\t \x01(\x04R\bposition\x12\x1d\n" +
+	"\n" +
+	"guest_name\x18\n" +
+	" \x01(\tR\tguestName\x12\x16\n" +
 	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xe3\x01\n" +
 	"\vKnownDevice\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
@@ -17668,10 +17697,11 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"FilesKnown\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\fR\adevices\x12)\n" +
-	"\x05files\x18\x02 \x03(\v2\x13.demes.v1.FileKnownR\x05files\"\x8a\x01\n" +
+	"\x05files\x18\x02 \x03(\v2\x13.demes.v1.FileKnownR\x05files\"\x9e\x01\n" +
 	"\tFileKnown\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04held\x18\x02 \x03(\rR\x04held\x12\x12\n" +
+	"\x04done\x18\a \x03(\rR\x04done\x12\x12\n" +
 	"\x04size\x18\x03 \x01(\x04R\x04size\x12\x16\n" +
 	"\x06wanted\x18\x04 \x03(\rR\x06wanted\x12\x12\n" +
 	"\x04gone\x18\x05 \x03(\rR\x04gone\x12\x19\n" +

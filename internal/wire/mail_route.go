@@ -30,6 +30,9 @@ type MailRoute struct {
 	// Secrets returns the secrets to read at a time in Unix ms. The first is the one to post with.
 	Secrets func(nowMs int64) []demes.Hash
 
+	// IsWithdrawn means that the user has given up. The device only waits for a welcome that is on its way.
+	IsWithdrawn bool
+
 	// Server wakes the asking browser when it is answered. It is zero if there is none.
 	Server demes.DeviceID
 	// PushNote returns what that server should know now. It is set with Server.

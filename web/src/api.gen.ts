@@ -4199,13 +4199,15 @@ export interface components {
             chosen: boolean;
         };
         OpenInvite: {
+            /** @description That person's account. They read from when they were added. */
+            account?: string;
             /** @description The device that made it. */
             by: components["schemas"]["Peer"];
             /** @description This device made it, or this user is the founder or an admin. */
             can_cancel: boolean;
             /** Format: date-time */
             expires_at: string;
-            /** @description The person whom this device has invited by name with it. */
+            /** @description The person who is added by name with it. */
             for?: string;
             /** @description People who join with it now can see earlier messages, as the chat's setting decides. */
             history: boolean;
@@ -6288,7 +6290,10 @@ export interface operations {
     };
     "delete-chat": {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Also if the user has sent a message or file that nobody else has yet. It is then lost. Without this, such a chat is refused with undelivered. */
+                discard?: boolean;
+            };
             header?: never;
             path: {
                 /** @description The chat's id. */

@@ -16,13 +16,14 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -162,17 +163,15 @@ func (c *Client) Call(ctx context.Context, method, path string, body, answer any
 	return c.call(ctx, method, path, http.Header{}, body, answer)
 }
 
-// replaced finds where encoding/json has silently replaced bytes that are not UTF-8. It writes a real U+FFFD as it is.
-var replaced = regexp.MustCompile(`[^\\](\\\\)*\\ufffd`)
-
 func (c *Client) call(ctx context.Context, method, path string, header http.Header, body, answer any) error {
 	var content bytes.Buffer
 	if body != nil {
-		if err := json.NewEncoder(&content).Encode(body); err != nil {
-			return fmt.Errorf("write a request: %w", err)
-		}
-		if replaced.Match(content.Bytes()) {
+		err := jsonv2.MarshalWrite(&content, body, json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
+		if err != nil && json.NewEncoder(io.Discard).Encode(body) == nil { // only the encoding is wrong
 			return demes.Problem(demes.CodeBadInput, "This is not UTF-8 text", "It may be in an older encoding, such as Windows-1252 (ANSI). Nothing was changed.")
+		}
+		if err != nil {
+			return fmt.Errorf("write a request: %w", err)
 		}
 		header.Set("Content-Type", "application/json")
 	}

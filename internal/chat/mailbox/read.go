@@ -102,6 +102,9 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 	}
 	if !l.recorded {
 		if facts.State().Members[l.from] == nil {
+			if m.roster.HasLeftFreely(l.from) {
+				m.openDispatches(l)
+			}
 			return facts.Knows(l.from) && m.predatesDeparture(l) // entries that have not arrived yet may add the sender
 		}
 		l.recorded = true

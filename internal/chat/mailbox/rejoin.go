@@ -111,6 +111,15 @@ func (rj *rejoins) keyFrameToPost(offer bool) *wire.Frame {
 	return f
 }
 
+// AwaitsHistoryOrKeys reports whether a relay has this device's request for either, and since when in Unix ms.
+func (m *Mailbox) AwaitsHistoryOrKeys() (since int64, isWaiting bool) {
+	if m.keys.NeedsKeys() && m.rejoins.posted != (demes.Hash{}) {
+		return m.facts.State().LogMs, true
+	}
+	isPosted := m.stored.Asked != nil && m.requester.partWait() == 0 && !m.requester.isApplying()
+	return m.stored.WantedSince, isPosted && m.requester.history.MissingUpTo() != 0
+}
+
 // boxOfAsker returns the box that a member still reads who has requested the amend that began its successor, or nil
 // if no member has. Such a member would never find the response in the newest box.
 func (m *Mailbox) boxOfAsker() *box {

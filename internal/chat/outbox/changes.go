@@ -139,8 +139,8 @@ func (o *Outbox) Invite(key ed25519.PublicKey, uses uint32, validForMs int64) (n
 }
 
 // InviteByName is Invite for one person, who reads from the index at which they were added. 0 means now.
-func (o *Outbox) InviteByName(key ed25519.PublicKey, uses uint32, validForMs int64, guest demes.AccountID, addedAt uint64) (notAfter int64, err error) {
-	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, BySetting: true, Guest: guest[:], ShownFrom: addedAt}, validForMs)
+func (o *Outbox) InviteByName(key ed25519.PublicKey, uses uint32, validForMs int64, guest demes.AccountID, name string, addedAt uint64) (notAfter int64, err error) {
+	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, BySetting: true, Guest: guest[:], GuestName: name, ShownFrom: addedAt}, validForMs)
 }
 
 // InviteKeeper queues a single-use invite for a keeper (storage-only peer), and returns its expiry in Unix ms.

@@ -35,7 +35,7 @@ type Wish struct {
 	IsOutdated   bool   // the page has yet to replace the subscription
 }
 
-// Awaited names the voters for whom a change of the members waits.
+// Awaited names the members for whom a change of the members waits, or a new device's history or keys.
 type Awaited struct {
 	Voters    []demes.DeviceID
 	IsForJoin bool

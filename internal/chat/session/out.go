@@ -23,6 +23,13 @@ func (ro *Roster) IsOut(d demes.DeviceID) bool {
 		slices.ContainsFunc(ro.PendingRemovals(), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
 }
 
+// HasLeftFreely reports whether d is out only because its person has left. An offer that it has posted still counts.
+func (ro *Roster) HasLeftFreely(d demes.DeviceID) bool {
+	person := ro.PersonOf(d)
+	hasLeft := ro.Departed(d) || ro.facts.state.IsMember(d) && ro.IsDeparting(person)
+	return hasLeft && !ro.IsRevoked(d) && !ro.WasRemoved(person)
+}
+
 // OutHasKeys reports whether another device is out and still a member, so that it has the current keys.
 func (ro *Roster) OutHasKeys() bool {
 	return slices.ContainsFunc(ro.possiblyOut(), func(d demes.DeviceID) bool {

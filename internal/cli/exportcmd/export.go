@@ -43,7 +43,8 @@ func Export(p *task.Program) *cobra.Command {
 		Long: `Save a chat, or a part of it, to a file. FILE.html is a page that everybody can
 read, FILE.jsonl is for programs. Anybody can check with demes chat verify that
 no message in it was changed or left out, and needs no account for that. With
---signed, the devices of all members who are online sign that, too.
+--signed, the devices of all members who are online sign that, too. The texts of
+disappearing messages are left out.
 
 FILE.zip has the chat's photos and other files too. With --format pages it reads
 like the chat: by month, with formatting, local times, and in your language.

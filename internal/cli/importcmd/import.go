@@ -161,8 +161,8 @@ func warnOfSize(t *task.Task, found demes.ImportView) {
 func warnOfTimer(t *task.Task, v demes.ImportView) {
 	if seconds := t.Chat.Settings.DisappearAfterS; seconds > 0 {
 		at := time.Now().Add(time.Duration(seconds) * time.Second)
-		t.Warn(fmt.Sprintf("Shared now, all %d imported messages disappear at about %s, also for you", task.WholeOf(v).Messages, wording.Minute(at)),
-			"Keep the export. For a past that stays, turn off the timer before you share: demes chat settings --disappear off")
+		t.Warn(fmt.Sprintf("Shared now, all %d imported messages disappear for the others at about %s", task.WholeOf(v).Messages, wording.Minute(at)),
+			"You keep yours. For a past that stays for all, turn off the timer before you share: demes chat settings --disappear off")
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
@@ -168,8 +169,9 @@ func makeInvite(ctx context.Context, t *task.Task, again string, body map[string
 // are enabled.
 func warnOfNetworkUse(ctx context.Context, t *task.Task) {
 	settings, err := client.Get[demes.NetworkSettings](ctx, t.Node, "/network/settings")
-	if err != nil {
-		return // the link is good all the same
+	hasServer := slices.ContainsFunc(choose.Servers(t.Chat), func(m demes.MemberView) bool { return m.Online })
+	if err != nil || hasServer { // the link is good all the same
+		return
 	}
 	if settings.PortMapping {
 		t.Warn("For this invite, DeMes asks your router to open a port", "To turn that off: demes node network --port-mapping off")
@@ -254,6 +256,9 @@ use demes chat invites cancel.`,
 func sharedBy(i demes.OpenInviteView) string {
 	if i.History {
 		return "shared"
+	}
+	if i.Account != "" {
+		return "from being added"
 	}
 	return "not shared"
 }

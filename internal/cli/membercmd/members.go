@@ -47,6 +47,9 @@ that has a name, with what it can learn.`,
 			rows = append(rows, []string{wording.Short(m.Device), name, wording.Role(m), presence(m), pathTo(m),
 				wording.Milliseconds(m.RTTms), fmt.Sprint(m.Held), fmt.Sprint(m.Read), hostOrder(t.Chat, m.Device)})
 		}
+		for _, p := range t.Chat.Invited {
+			rows = append(rows, []string{"-", p.Name, "invited", "not joined yet, but reads from being added", "-", "-", "-", "-", "-"})
+		}
 		t.PrintResultTable(t.Chat, rows)
 		describeServers(t)
 		if text := wording.NoHost(t.Chat); text != "" && !t.JSON {
@@ -272,8 +275,8 @@ func Remove(p *task.Program) *cobra.Command {
 		Use:   "remove NAME",
 		Short: "Remove a member from a chat, and cancel its invite links",
 		Long: `Remove a member with all their devices. They keep the messages they have. All
-open invite links of the chat are cancelled, because they may know them. People
-who were added by name still arrive.
+open invite links of the chat are cancelled, because they may know them. Others
+who were added by name still arrive. Removing such a person cancels their invitation.
 
 The founder can remove everybody, and admins can remove members. On a terminal
 you are asked first.`,
@@ -281,12 +284,14 @@ you are asked first.`,
 	}
 	p.AddYesFlag(command)
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		who, err := choose.PersonOrKeeper(t.Chat, t.Args[0])
-		if err != nil {
+		who, err := choose.PersonOrKeeper(withInvited(t.Chat), t.Args[0])
+		switch {
+		case err != nil:
 			return err
-		}
-		if who.Keeper {
+		case who.Keeper:
 			return removeKeeper(ctx, t, who)
+		case who.Device == who.Account:
+			return cancelInvitation(ctx, t, who)
 		}
 		if sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove %s, and cancel all open invite links?", console.Plain(who.Name))); err != nil || !sure {
 			return err
@@ -302,6 +307,34 @@ you are asked first.`,
 		t.WarnOfWaiting()
 		return t.AwaitPosted(ctx)
 	})
+}
+
+// withInvited adds to a chat's members those who are added by name, each with its account in place of a device.
+func withInvited(chat demes.ChatView) demes.ChatView {
+	chat.Members = slices.Clone(chat.Members)
+	for _, p := range chat.Invited {
+		chat.Members = append(chat.Members, demes.MemberView{Device: p.Account, Account: p.Account, Name: p.Name})
+	}
+	return chat
+}
+
+// cancelInvitation cancels the invites of somebody who is added by name.
+func cancelInvitation(ctx context.Context, t *task.Task, who demes.MemberView) error {
+	open, err := client.Get[struct{ Invites []demes.OpenInviteView }](ctx, t.Node, t.InChat("invites"))
+	if err != nil {
+		return err
+	}
+	theirs := choose.Only(open.Invites, func(i demes.OpenInviteView) bool { return i.Account == who.Account })
+	if len(theirs) == 0 {
+		return demes.Problem(demes.CodeUnknownInvite, "This invitation cannot be cancelled by name", "Find it with: demes chat invites")
+	}
+	for _, i := range theirs {
+		if err := t.Node.Call(ctx, "DELETE", t.InChat("invites", i.ID), nil, nil); err != nil {
+			return err
+		}
+	}
+	t.PrintResult(who, "The invitation of %s is cancelled.\n", console.Plain(who.Name))
+	return t.AwaitPosted(ctx)
 }
 
 // removeKeeper removes a keeper. It warns first if the chat would lose its mailbox.

@@ -72,7 +72,11 @@ func (t *Task) FindChat(ctx context.Context, all []demes.ChatView, word string) 
 	if lost := t.displaced(ctx, chat, accepted, word); len(lost) > 0 {
 		return demes.ChatView{}, whichChat(append(lost, chat))
 	}
-	if asGood := choose.Only(chatsMeant(all, word), isRequest); len(asGood) > 0 {
+	asGood := choose.Only(chatsMeant(all, word), isRequest)
+	if successors := choose.Only(asGood, func(c demes.ChatView) bool { return c.Anew != nil && c.Anew.Chat == chat.ID }); len(successors) > 0 {
+		return demes.ChatView{}, whichChat(append(successors, chat))
+	}
+	if len(asGood) > 0 {
 		t.Warn(fmt.Sprintf("This is for %s, not the request %s", console.InQuotes(chat.Title), titles(asGood)), "To choose a request, use its id.")
 	}
 	return chat, nil

@@ -209,7 +209,7 @@ func shareKey(f file) string {
 }
 
 // ReconcileImports cleans up the histories imported into a chat from other messengers. If the message that shared
-// a history is deleted or expired, it deletes the local copy too. If that message has failed, the history counts as
+// a history is deleted, it deletes the local copy too. If that message has failed or expired, the history counts as
 // not shared again. sentWithKey finds a sent message by idempotency key. find returns a message, or the zero value if
 // it is unknown.
 func (im *Imports) ReconcileImports(chat demes.ChatID, sentWithKey func(string) (demes.EventID, bool), find func(demes.EventID) (demes.MessageView, error)) error {
@@ -229,7 +229,7 @@ func (im *Imports) ReconcileImports(chat demes.ChatID, sentWithKey func(string) 
 		sent, err := find(message)
 		switch {
 		case err != nil:
-		case sent.State == demes.StateFailed:
+		case sent.State == demes.StateFailed, sent.Deleted && sent.ExpiresAt != nil:
 			err = im.local.update(f.ID, func(f *file) { f.Message, f.Refusals = "", f.Refusals+1 })
 		case sent.Deleted:
 			err = im.local.remove(chat, func(other file) bool { return other.ID == f.ID })

@@ -68,20 +68,18 @@ func (ms *Mailboxes) awaitResponse(ctx context.Context, route wire.MailRoute, j 
 	box, secret := ms.openRoute(route)
 	defer box.Close()
 	var again <-chan time.Time
-	for isThere := false; ; {
+	for {
 		batch := box.Drain()
 		for _, l := range batch.Letters {
-			isThere = j.Step(l.Body) || isThere
+			j.Step(l.Body)
 		}
 		if answer, from := j.Result(batch.CaughtUp); answer != nil {
 			return answer, from
 		}
-		if batch.CaughtUp && !isThere && again == nil {
-			isThere = box.Post(ctx, secret, j.Request(wallNow())) == nil
-			if !isThere {
-				again = time.After(postRetryDelay)
-			}
+		if batch.CaughtUp && again == nil && postWish(ctx, box, secret, j, !route.IsWithdrawn) != nil {
+			again = time.After(postRetryDelay)
 		}
+		isThere := j.IsPosted()
 		var resubscribed <-chan struct{}
 		isRequestPosted := batch.CaughtUp && isThere && again == nil
 		if isRequestPosted && !route.Server.IsZero() {
@@ -102,6 +100,23 @@ func (ms *Mailboxes) awaitResponse(ctx context.Context, route wire.MailRoute, j 
 			again = nil
 		}
 	}
+}
+
+// postWish posts the request, or its withdrawal if it is not wanted, unless the box says that already.
+func postWish(ctx context.Context, box *nostr.Box, secret nostr.Secret, j *joinbox.Joiner, isWanted bool) error {
+	if j.IsPosted() == isWanted {
+		return nil
+	}
+	compose := j.Request
+	if !isWanted {
+		compose = j.Withdrawal
+	}
+	raw := compose(wallNow())
+	err := box.Post(ctx, secret, raw)
+	if err == nil {
+		j.Step(raw)
+	}
+	return err
 }
 
 // postNote gives the server of a join a note, unless the box has that.

@@ -62,6 +62,9 @@ func (d *Drive) recordHeld(by source, files *wire.FilesHeld) {
 	for id, value := range next.rows {
 		d.retryIfNew(by, id, value)
 	}
+	for id := range d.holdingOf(by).held.rows {
+		d.noteIfDeleted(by, id, next.rows[id])
+	}
 	d.holdingOf(by).held = next
 	d.markAnnounced(by)
 }
@@ -75,6 +78,7 @@ func (d *Drive) applyHeldChanges(by source, changes *wire.ListChanges) bool {
 	for _, row := range changes.GetRows() {
 		id := wire.HashOf(row.GetFile())
 		d.retryIfNew(by, id, row.GetValue())
+		d.noteIfDeleted(by, id, row.GetValue())
 		h.held.put(id, row.GetValue())
 	}
 	if !h.held.hasSum(changes) {
@@ -95,6 +99,9 @@ func (d *Drive) retryIfNew(by source, id demes.Hash, value uint64) {
 // markAnnounced records that a peer's list is up to date: it discards the assumptions about the peer, marks the
 // chat for saving and wakes the watchers. d.mu must be held.
 func (d *Drive) markAnnounced(by source) {
+	for id := range d.others[by].assumed {
+		d.noteIfDeleted(by, id, d.others[by].held.rows[id])
+	}
 	clear(d.others[by].assumed)
 	d.unsaved[by.chat] = true
 	d.notifyWatchers()

@@ -79,17 +79,32 @@ func (d *Drive) isOwed(in Chat, m Message, f *file, debt Debt) bool {
 		return false
 	case !in.Open || !d.started: // who holds it is not known yet
 		return true
-	case !d.isLacked(in, m, f.id, debt):
+	case !d.isLacked(in, m, f, debt):
 		return false
 	}
 	hasKeeper := slices.ContainsFunc(slices.Collect(maps.Values(in.Peers)), func(p Peer) bool { return p.Keeper })
 	return hasKeeper || d.Blobs.Has(f.id) && !d.isPassedOn(in, m, f)
 }
 
-// isLacked reports whether a reader of a message is not known to hold its file. d.mu must be held.
-func (d *Drive) isLacked(in Chat, m Message, id demes.Hash, debt Debt) bool {
+// noteIfDeleted records that a peer is done with a file, if its new list value shows that. d.mu must be held.
+func (d *Drive) noteIfDeleted(by source, id demes.Hash, value uint64) {
+	if f := d.files[id]; f != nil && value != isStored && d.holds(by, id) {
+		f.markDone(by)
+	}
+}
+
+func (f *file) markDone(by source) {
+	if f.doneWith == nil {
+		f.doneWith = map[source]bool{}
+	}
+	f.doneWith[by] = true
+}
+
+// isLacked reports whether a reader of a message is not known to have got its file. d.mu must be held.
+func (d *Drive) isLacked(in Chat, m Message, f *file, debt Debt) bool {
 	for device, peer := range in.Peers {
-		if debt.isDueTo(peer) && device != m.Event.Device && !d.holds(source{device, m.Chat}, id) {
+		by := source{device, m.Chat}
+		if debt.isDueTo(peer) && device != m.Event.Device && !d.holds(by, f.id) && !f.doneWith[by] {
 			return true
 		}
 	}
@@ -162,7 +177,7 @@ func (d *Drive) SoleCopies(chat demes.ChatID) (all []Reference) {
 		if isPosted := isListed && status.Waits == ""; !isIn || event.Device != d.Self || isPosted {
 			continue
 		}
-		if copies := d.countCopies(in, chat, id); copies.Here && copies.Members+copies.Keepers == 1 {
+		if copies := d.countCopies(in, chat, id); copies.Here && copies.Members+copies.Keepers == 1 && d.isLacked(in, Message{chat, event}, f, Debt{}) {
 			all = append(all, Reference{Message{chat, event}, id})
 		}
 	}

@@ -70,6 +70,8 @@ func (d *Drive) snapshot(chat demes.ChatID) *wire.FilesKnown {
 		for _, by := range others {
 			if d.hasHeld(by, id) {
 				one.Held = append(one.Held, number(by.device))
+			} else if f.doneWith[by] {
+				one.Done = append(one.Done, number(by.device))
 			}
 		}
 		if d.Keeper {
@@ -132,6 +134,10 @@ func (d *Drive) restore(chat demes.ChatID, known *wire.FilesKnown) {
 		for m := range d.files[id].sent {
 			delete(d.holdingOf(source{m.Event.Device, chat}).assumed, id)
 		}
+		each(f.GetDone(), func(device demes.DeviceID) {
+			d.holdingOf(source{device, chat})
+			d.files[id].markDone(source{device, chat})
+		})
 		each(f.GetHeld(), func(device demes.DeviceID) { d.holdingOf(source{device, chat}).held.set(id, isStored) })
 	}
 }

@@ -141,6 +141,7 @@ type file struct {
 	proven           bool      // the size is the one that the file's id proves
 	sent             map[Message]bool
 	withdrawn        map[Message]bool        // only on a keeper: see wanted.go
+	doneWith         map[source]bool         // the peers that have held it, and deleted it; nil: none
 	noRoom           bool                    // this device should store it, and cannot
 	shown            map[demes.ChatID]Copies // what Copies returned last
 	badPeers         map[demes.DeviceID]bool // they sent altered chunks of it

@@ -1083,6 +1083,7 @@ schema = {
     [7] = { name = "guest", form = "size", encoding = 2 },
     [8] = { name = "shown_from", form = "uint", encoding = 0 },
     [9] = { name = "position", form = "uint", encoding = 0 },
+    [10] = { name = "guest_name", form = "size", encoding = 2 },
     [20] = { name = "keeper", form = "bool", encoding = 0 },
   },
   ["join_answer"] = {

@@ -58,6 +58,7 @@ type Chat struct {
 // Guest is a person who is added by name.
 type Guest struct {
 	Account demes.AccountID
+	Name    string
 	Devices int    // how many may use the invite
 	AddedAt uint64 // the log index from which the person reads; 0: that of the invite
 }
@@ -83,7 +84,7 @@ type Chats interface {
 	InviteByName(ctx context.Context, id demes.ChatID, guest Guest, validFor time.Duration) (link string, err error)
 	// Status returns the state of the invite with the given key, which was created for the invited account.
 	Status(ctx context.Context, id demes.ChatID, key [32]byte, invited demes.AccountID) (Status, error)
-	// InheritedStatus returns the state of the invites that the user's other devices have made for a private chat.
+	// InheritedStatus returns the state of the invites that other devices have made for a person.
 	InheritedStatus(ctx context.Context, id demes.ChatID, invited demes.AccountID) (Status, error)
 	// CancelUnused cancels an invite link of this device, if it is still open.
 	CancelUnused(ctx context.Context, id demes.ChatID, link string)
@@ -121,7 +122,8 @@ type offer struct {
 	Link    string `json:"link"`               // empty: inherited, and another device's link is in use
 	AddedAt uint64 `json:"added_at,omitempty"` // see Guest; for a renewed link
 
-	IsRenewed bool `json:"renewed,omitempty"` // the link is not the first one
+	IsRenewed  bool `json:"renewed,omitempty"`  // the link is not the first one
+	IsRepeated bool `json:"repeated,omitempty"` // another offer may have admitted the person
 
 	WasAnnounced bool `json:"announced,omitempty"`
 
@@ -162,7 +164,7 @@ func OpenOffers(cfg Config) (*Offers, error) {
 
 // Add creates an invite to a chat with a use for each of a person's devices, and queues it for delivery. Any invite
 // already queued for the same person and chat is replaced.
-func (o *Offers) Add(ctx context.Context, id demes.ChatID, guest Guest, name string) error {
+func (o *Offers) Add(ctx context.Context, id demes.ChatID, guest Guest) error {
 	c, err := o.cfg.Chats.State(ctx, id)
 	if err != nil {
 		return err
@@ -171,7 +173,10 @@ func (o *Offers) Add(ctx context.Context, id demes.ChatID, guest Guest, name str
 	if err != nil {
 		return err
 	}
-	return o.put(offer{Chat: id.String(), Account: guest.Account.String(), Name: name, Link: link, AddedAt: cmp.Or(guest.AddedAt, c.NextIndex)})
+	return o.put(offer{
+		Chat: id.String(), Account: guest.Account.String(), Name: guest.Name, Link: link,
+		AddedAt: cmp.Or(guest.AddedAt, c.NextIndex), IsRepeated: c.People[guest.Account] != Absent,
+	})
 }
 
 // AddPrepared is Add for a person who has answered for a prepared chat, with the invite link that the requests use.
@@ -186,21 +191,19 @@ func (o *Offers) put(one offer) error {
 	})
 }
 
-// Inherit records that another of the user's devices has invited a person to a private chat. This device renews that
-// invitation if it lapses. Inherit does nothing if the chat has an offer already.
+// Inherit records that another device has invited a person. This device renews that invitation if it lapses. Inherit
+// does nothing if the person has an offer already.
 func (o *Offers) Inherit(id demes.ChatID, to demes.PersonView) error {
-	one := offer{Chat: id.String(), Account: to.Account, Name: to.Name}
-	return o.update(func(all []offer) []offer {
-		if slices.ContainsFunc(all, func(old offer) bool { return old.Chat == one.Chat }) {
-			return all
-		}
-		return append(all, one)
-	})
+	one := offer{Chat: id.String(), Account: to.Account, Name: to.Name, IsRepeated: true}
+	if slices.ContainsFunc(o.all(), func(old offer) bool { return old.Chat == one.Chat && old.Account == one.Account }) {
+		return nil
+	}
+	return o.put(one)
 }
 
-// PrivateInvitee returns the person for whom a private chat waits. isPrivate is false if the chat has a title, another
+// privateInvitee returns the person for whom a private chat waits. isPrivate is false if the chat has a title, another
 // person as a member, or not exactly one invitee.
-func (o *Offers) PrivateInvitee(id demes.ChatID, c Chat) (invitee demes.AccountID, isPrivate bool) {
+func (o *Offers) privateInvitee(id demes.ChatID, c Chat) (invitee demes.AccountID, isPrivate bool) {
 	invited := o.Of(id)
 	if len(invited) != 1 {
 		return invitee, false
@@ -299,8 +302,8 @@ func (o *Offers) Send(ctx context.Context) error {
 		if err != nil {
 			continue // the next call retries
 		}
-		_, isPrivate := o.PrivateInvitee(id, c)
-		hasJoined := c.hasJoined(account, isPrivate || one.IsPrepared)
+		_, isPrivate := o.privateInvitee(id, c)
+		hasJoined := c.hasJoined(account, isPrivate || one.IsPrepared || one.IsRepeated)
 		isOpen := !hasJoined && !c.IsOut
 		if isOpen && o.advance(ctx, id, c, one, isPrivate) {
 			continue
@@ -335,9 +338,9 @@ func (c Chat) hasJoined(invitee demes.AccountID, needsSign bool) bool {
 // link needs renewing, advance renews it and leaves the delivery to the next call.
 func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer, isPrivate bool) bool {
 	account, _ := demes.ParseAccountID(one.Account) // this device wrote it
-	// A new link to a private chat has a whole lifetime. Any other ends when the first one would.
+	// A new link to a private chat has a whole lifetime, and so has this device's first. Any other ends when the first one would.
 	lifetime := OfferLifetime
-	if !isPrivate {
+	if !isPrivate && !one.isInherited() {
 		lifetime = min(lifetime, one.timeLeft(o.cfg.Now()))
 	}
 	if lifetime <= 0 || o.cfg.IsBlocked(account) {
@@ -354,7 +357,7 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer
 		wakes := c.HasMessage && (c.HasPostedAll || !one.IsPrepared)
 		return one.isInherited() || !o.sendOffer(ctx, account, one, isPrivate, wakes)
 	case status == Renewable:
-		guest := Guest{Account: account, Devices: 1, AddedAt: one.AddedAt}
+		guest := Guest{Account: account, Name: one.Name, Devices: 1, AddedAt: one.AddedAt}
 		if isPrivate {
 			guest.AddedAt = AtFounding
 		}

@@ -19,7 +19,7 @@ var (
 	bo    = demes.PersonView{Account: demes.AccountID{2}.String(), Name: "Bo"}
 )
 
-var guestBo = invites.Guest{Account: demes.AccountID{2}, Devices: 1}
+var guestBo = invites.Guest{Account: demes.AccountID{2}, Name: bo.Name, Devices: 1}
 
 // inviter has one chat, and has invited Bo to it. It implements invites.Chats.
 type inviter struct {
@@ -46,7 +46,7 @@ type inviter struct {
 func newInviter(t *testing.T) *inviter {
 	i := &inviter{t: t, chat: invites.Chat{NextIndex: 7}, store: journaltest.NewMemoryStore(), status: map[[32]byte]invites.Status{}}
 	i.restart()
-	if err := i.offers.Add(t.Context(), ducks, guestBo, bo.Name); err != nil {
+	if err := i.offers.Add(t.Context(), ducks, guestBo); err != nil {
 		t.Fatal(err)
 	}
 	return i
@@ -238,7 +238,7 @@ func TestAnOfferChangesOnlyOnceThatIsStored(t *testing.T) {
 		t.Errorf("forgetting on a full disk: %v, and %v are invited; want the error, and Bo", err, i.offers.Of(ducks))
 	}
 	i.store.Fail(nil)
-	if err := i.offers.Add(t.Context(), ducks, guestBo, bo.Name); err != nil || len(i.offers.Of(ducks)) != 1 {
+	if err := i.offers.Add(t.Context(), ducks, guestBo); err != nil || len(i.offers.Of(ducks)) != 1 {
 		t.Errorf("inviting Bo again: %v, and %v are invited; want Bo once", err, i.offers.Of(ducks))
 	}
 }

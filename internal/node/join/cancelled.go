@@ -9,8 +9,8 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A request cannot be taken back once a member has accepted it or a relay has stored it, and only a member's own
-// device can leave. So such a join goes on unseen after it is cancelled, and leaves when it is welcomed.
+// A request cannot be taken back once a member has accepted it, and only a member's own device can leave. So a
+// cancelled join withdraws its mailed request, goes on unseen, and leaves if it is welcomed all the same.
 
 var errCancelled = demes.Problem(demes.CodeUnknownJoin, "The join was cancelled", "Try to join again.")
 
@@ -25,6 +25,11 @@ func (j *join) mayBeAdmitted() bool {
 // isAbandoned reports whether the join is cancelled, and must send no further request. A member may still be holding
 // its answer to an earlier one.
 func (j *join) isAbandoned() bool { return j.cancelled.Load() && !j.mayBeAdmitted() }
+
+// isWithdrawn reports whether the join is cancelled, and only a relay has had its request. Only the join's goroutine calls it.
+func (j *join) isWithdrawn() bool {
+	return j.cancelled.Load() && j.mailedInTime.Load() && len(j.responses.positive) == 0
+}
 
 // hide cancels a running join that the user has started. It reports false if the join has ended.
 func (j *join) hide() (bool, error) {
@@ -48,6 +53,7 @@ func (j *join) hide() (bool, error) {
 	last := j.state()
 	j.failure(errCancelled)(&last)
 	j.joins.cfg.Publish(demes.LiveEvent{Type: "join", Chat: last.Chat, Detail: last})
+	j.signalChange()
 	j.retryNow()
 	return true, nil
 }
@@ -57,6 +63,7 @@ func (s *Joins) revive(j *join) {
 	for _, other := range s.pending() {
 		if j.isSameAs(other) && other.mayBeAdmitted() {
 			other.cancelled.Store(false)
+			other.signalChange()
 		}
 	}
 }

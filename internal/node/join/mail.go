@@ -75,6 +75,7 @@ func (j *join) requestByMail(ctx context.Context) {
 	request := j.datedRequest()
 	j.withRevocations(ctx, request, func(ctx context.Context) {
 		route.Believes = slices.DeleteFunc(route.Believes, j.joins.isRevoked)
+		route.IsWithdrawn = j.cancelled.Load()
 		j.orphaned.Store(len(route.Believes) == 0)
 		if refusal := j.exchangeByMail(ctx, route, request); refusal != nil {
 			j.refuse(parseAnswer(refusal))

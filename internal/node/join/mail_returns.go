@@ -85,8 +85,9 @@ func (j *join) startMailingReturn(ctx context.Context, one profile.Return) (stop
 func (j *join) withRevocations(ctx context.Context, request *wire.JoinAsk, exchange func(context.Context)) {
 	for ctx.Err() == nil {
 		request.Revocations = j.revocations()
+		wasCancelled := j.cancelled.Load()
 		stop := runUntilStopped(ctx, exchange)
-		j.awaitRevocation(ctx, len(request.Revocations))
+		j.awaitChange(ctx, len(request.Revocations), wasCancelled)
 		stop()
 	}
 }
@@ -102,11 +103,12 @@ func runUntilStopped(ctx context.Context, do func(context.Context)) (stop func()
 	}
 }
 
-// awaitRevocation returns when the number of the user's revocations differs from known, or ctx ends.
-func (j *join) awaitRevocation(ctx context.Context, known int) {
-	for len(j.revocations()) == known {
+// awaitChange returns when the number of the user's revocations differs from known, the join is cancelled or revived, or
+// ctx ends.
+func (j *join) awaitChange(ctx context.Context, known int, wasCancelled bool) {
+	for len(j.revocations()) == known && j.cancelled.Load() == wasCancelled {
 		select {
-		case <-j.revoked:
+		case <-j.changed:
 		case <-ctx.Done():
 			return
 		}

@@ -32,7 +32,7 @@ func (j *join) recordOwnVoters(waiting *wire.JoinAnswer) (isFirst bool) {
 		return false
 	}
 	j.joins.cfg.Publish(demes.LiveEvent{Type: "account"})
-	j.signalRevocation() // the user may have revoked it before
+	j.signalChange() // the user may have revoked it before
 	return len(before.GetOwnVoters()) == 0
 }
 
@@ -142,16 +142,16 @@ func (s *Joins) SendRevocations() {
 		} else if len(j.revocations()) == 0 {
 			continue
 		}
-		j.signalRevocation()
+		j.signalChange()
 		j.retryNow()
 		j.publish()
 	}
 }
 
-// signalRevocation makes the exchange by mail check whether its request lacks a revocation. It does not block.
-func (j *join) signalRevocation() {
+// signalChange makes the exchange by mail check whether its request lacks a revocation. It does not block.
+func (j *join) signalChange() {
 	select {
-	case j.revoked <- struct{}{}:
+	case j.changed <- struct{}{}:
 	default:
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -47,7 +49,7 @@ func (j *join) round(ctx context.Context, wake <-chan struct{}) (best answer) {
 	for next < len(j.targets) || running > 0 {
 		select {
 		case <-pause.C:
-			if j.isAbandoned() {
+			if j.isAbandoned() || j.isWithdrawn() {
 				next = len(j.targets)
 			}
 			if next < len(j.targets) {
@@ -155,8 +157,7 @@ func (j *join) handleWelcome(ctx context.Context, target wire.Target, from demes
 		return said
 	}
 	exit := j.exitFor(context.WithoutCancel(ctx), a.GetBase())
-	// Entering must complete even if the round's other requests are cancelled.
-	if err := j.enter(context.WithoutCancel(ctx), from, a.GetBase()); errors.Is(err, ErrEarly) || errors.Is(err, demes.ShuttingDown()) {
+	if err := j.enterWithRetry(ctx, from, a.GetBase()); errors.Is(err, ErrEarly) || errors.Is(err, demes.ShuttingDown()) || journal.IsStorageError(err) {
 		return answer{verdict: admitted}
 	} else if errors.Is(err, wire.ErrFirstRelease) {
 		j.recordAttempt(target, "waits for the others to update DeMes")
@@ -183,6 +184,24 @@ func (j *join) handleWelcome(ctx context.Context, target wire.Target, from demes
 	}
 	j.markJoined()
 	return said
+}
+
+// storageBackoff spaces the attempts to persist a welcome.
+var storageBackoff = timing.Backoff[time.Duration]{Min: time.Second, Max: 15 * time.Second}
+
+// enterWithRetry retries enter after a storage error until ctx ends, because a welcome by mail is not repeated soon.
+func (j *join) enterWithRetry(ctx context.Context, from demes.DeviceID, base *wire.Base) error {
+	for attempt := 0; ; attempt++ {
+		err := j.enter(context.WithoutCancel(ctx), from, base) // an attempt must complete
+		if !journal.IsStorageError(err) {
+			return err
+		}
+		problem, _ := errors.AsType[*demes.Error](err)
+		j.updateView(func(v *demes.JoinView) { v.Problem = problem.View() })
+		if !timing.Sleep(ctx, storageBackoff.Delay(attempt)) {
+			return err
+		}
+	}
 }
 
 // enter starts the chat on this device from base, a snapshot of the chat that a member sent.

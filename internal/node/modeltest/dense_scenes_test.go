@@ -223,3 +223,21 @@ func TestDenseTimerBeginsWhenTheMessageHasArrived(t *testing.T) {
 		requireShown(denseTimer+time.Hour, cy, false)
 	})
 }
+
+func TestDenseGuestWhoHasGivenUpIsNotAdmitted(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, _, _ *visitor) {
+		w.goOut(after(day, ben), w.inviteGuest)
+		ed := w.visitors[4]
+		w.goOut(after(time.Hour, ed), func(*visitor) {
+			w.pass(time.Minute)
+			w.must(ed.CancelJoin(ctx, ed.WaitingJoins(ctx)[0].Join))
+			w.exits[ed.owner] = exit{at: time.Now()}
+		})
+		for _, v := range []*visitor{ben, ana, ben} {
+			w.goOut(after(time.Hour, v), nil)
+		}
+		if ed.isAdmitted {
+			w.flag(ruleOut, ed, "is admitted after it has given up")
+		}
+	})
+}

@@ -15,9 +15,9 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
+	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
-	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/wire"
 )

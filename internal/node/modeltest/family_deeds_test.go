@@ -212,7 +212,7 @@ func (f *familyWorld) returnByWords(lost *phone, words string) (*phone, undertak
 }
 
 // inheritsTexts is finished when a person's new phone has the group, with the texts that their old one had there.
-// Nobody is woken for a history, so the others come once by themselves if it is missing.
+// A member is woken for the history. The new phone has to be opened once more for it.
 func (f *familyWorld) inheritsTexts(p, lost *phone) undertaking {
 	var texts []undertaking
 	for _, it := range f.items {
@@ -222,9 +222,8 @@ func (f *familyWorld) inheritsTexts(p, lost *phone) undertaking {
 	}
 	return allOf(f.enters(p), func() (*phone, string) {
 		if waiter, _ := allOf(texts...)(); waiter != nil {
-			for _, other := range append(slices.DeleteFunc(f.present(), func(other *phone) bool { return other == p }), p) {
-				f.visit(other, nil)
-			}
+			f.followPushes()
+			f.visit(p, nil)
 			f.followPushes()
 		}
 		return allOf(texts...)()

@@ -107,10 +107,26 @@ func (f *familyWorld) visit(p *phone, act func()) {
 	f.subscribe(p) // a removal replaces the key
 	f.observe(p.visitor)
 	f.tracef("    it shows %s", f.screenOf(p))
-	if screen := f.screenOf(p); p.pushes > 0 && act == nil && screen == p.lastScreen {
+	if screen := f.screenOf(p); p.pushes > 0 && act == nil && screen == p.lastScreen && !f.isAwaitedByAnother(p) {
 		f.flag(rulePush, p.visitor, "gets a push with nothing behind it")
 	}
 	f.shut(p)
+}
+
+// isAwaitedByAnother reports whether another phone was closed while it waited for a welcome, a history or keys in a
+// chat of p. Posting those changes nothing on the screen.
+func (f *familyWorld) isAwaitedByAnother(p *phone) bool {
+	for id, own := range p.chats() {
+		waits := func(other *phone) bool {
+			chat, isIn := other.lastChats[id]
+			awaitsWelcome := !isIn && other.isListedIn(own) && strings.Contains(other.lastScreen, "join of "+id.Short())
+			return other != p && (awaitsWelcome || chat.History != nil || chat.Keys.State == demes.KeysLost)
+		}
+		if slices.ContainsFunc(f.present(), waits) {
+			return true
+		}
+	}
+	return false
 }
 
 // followPrompts does what the page offers, and what the user has waited to do.

@@ -27,7 +27,7 @@ const (
 // request is this device's part in another's prepared chat. It is stored as JSON under its field names.
 type request struct {
 	Maker    demes.DeviceID
-	Home     demes.ChatID // in which the list has come
+	Home     demes.ChatID // in which it is answered
 	Chat     demes.ChatID
 	Secret   []byte // of the invite
 	Suite    uint32
@@ -86,26 +86,21 @@ func (rs *Requests) deleteFunc(matches func(*request) bool) {
 }
 
 // KeysFor returns the secrets of the key package with which this device has asked to join the chat of an offered link,
-// or nil. They also fit a renewed link.
+// or nil. They also fit a renewed link, and that of another member.
 func (rs *Requests) KeysFor(link *wire.Link) []byte {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	for _, r := range rs.all {
-		isMaker := func(c *wire.Contact) bool { return wire.Device(c.GetDevice()) == r.Maker }
-		if bytes.Equal(r.Chat[:], link.GetChat()) && slices.ContainsFunc(link.GetContacts(), isMaker) {
+		if bytes.Equal(r.Chat[:], link.GetChat()) && r.Keys != nil {
 			return r.Keys
 		}
 	}
 	return nil
 }
 
-// Step handles a list from a device of a home chat. The next Review answers it.
+// Step handles a list. Review answers it once its sender is in a home chat, which a new member may learn only later.
 func (rs *Requests) Step(from demes.DeviceID, m *wire.Prepared) {
-	homes, now := rs.cfg.Chats.Homes(), rs.cfg.Now().Wall
-	at := slices.IndexFunc(homes, func(h Home) bool { return h.has(from) })
-	if at < 0 {
-		return
-	}
+	now := rs.cfg.Now().Wall
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	var listed []*request
@@ -115,7 +110,7 @@ func (rs *Requests) Step(from demes.DeviceID, m *wire.Prepared) {
 			continue
 		}
 		notAfter := min(link.GetNotAfterMs(), now+requestLifetime)
-		listed = append(listed, rs.add(&request{Maker: from, Home: homes[at].Chat, Chat: id, Secret: link.GetSecret(), Suite: link.GetSuite(), NotAfter: notAfter}))
+		listed = append(listed, rs.add(&request{Maker: from, Chat: id, Secret: link.GetSecret(), Suite: link.GetSuite(), NotAfter: notAfter}))
 	}
 	rs.deleteFunc(func(r *request) bool { return r.Maker == from && !r.IsMade && !slices.Contains(listed, r) }) // of an earlier list
 	rs.evict(from)
@@ -131,15 +126,15 @@ func (rs *Requests) add(listed *request) *request {
 	r := rs.all[at]
 	if r.PostedAt != 0 && rs.cfg.Now().Wall-r.PostedAt > dispatchTTL {
 		rs.reset(r)
-		r.Home = listed.Home
 	}
 	return r
 }
 
-// evict deletes the oldest requests beyond the limits.
+// evict deletes the oldest requests beyond the limits, the unanswered first.
 func (rs *Requests) evict(maker demes.DeviceID) {
 	ofMaker := slices.DeleteFunc(slices.Clone(rs.all), func(r *request) bool { return r.Maker != maker })
-	excess := slices.Concat(ofMaker[:max(0, len(ofMaker)-maxPerMaker)], rs.all[:max(0, len(rs.all)-maxRequests)])
+	unanswered := slices.DeleteFunc(slices.Clone(rs.all), func(r *request) bool { return r.IsMade || r.Maker == maker })
+	excess := slices.Concat(ofMaker[:max(0, len(ofMaker)-maxPerMaker)], slices.Concat(unanswered, rs.all)[:max(0, len(rs.all)-maxRequests)])
 	rs.deleteFunc(func(r *request) bool { return slices.Contains(excess, r) })
 }
 
@@ -166,8 +161,9 @@ func (rs *Requests) makeAnswers() (due []*request, _ error) {
 	}
 	homes := rs.cfg.Chats.Homes()
 	for _, r := range rs.all {
-		at := slices.IndexFunc(homes, func(h Home) bool { return h.Chat == r.Home && h.has(r.Maker) })
+		at := slices.IndexFunc(homes, func(h Home) bool { return h.has(r.Maker) })
 		if r.PostedAt == 0 && at >= 0 {
+			r.Home = homes[at].Chat
 			rs.make(r, homes[at].Others[r.Maker])
 			due = append(due, r)
 		}

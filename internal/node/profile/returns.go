@@ -38,7 +38,7 @@ type Return struct {
 	Server    []byte   `json:"server,omitempty"` // the keeper that wakes a returning browser
 	// NeededDevices are the encoded certificates of the user's voters, if the other voters are no majority.
 	NeededDevices [][]byte `json:"needed_devices,omitempty"`
-	// Invitee is the account that has not joined this private chat yet (spec/members.md#offers).
+	// Invitee has the accounts whose offers are open, one after the other (spec/members.md#offers).
 	Invitee []byte `json:"invitee,omitempty"`
 }
 

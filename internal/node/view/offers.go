@@ -1,11 +1,13 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Offers says how far a chat's invitations by name have got; see invites.Progress.
@@ -29,10 +31,28 @@ func (f *Feed) addInvited(c *chat.Chat, v *demes.ChatView) {
 		return slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == p.Account })
 	})
 	v.InvitedByMail = len(v.Invited) > 0 && offers.AreMailed
+	addInvitedByOthers(c, v)
 	if len(unarrived) < f.unarrived {
 		f.send(c, demes.LiveEvent{Type: string(session.NoticeChanges)})
 	}
 	f.unarrived = len(unarrived)
+}
+
+// addInvitedByOthers adds the guests of the open invites by name. They read what is written from now on.
+func addInvitedByOthers(c *chat.Chat, v *demes.ChatView) {
+	if c.Facts().Gone() {
+		return
+	}
+	for _, i := range slices.Concat(c.Membership().Invites(), c.Membership().OthersPendingInvites()) {
+		if !i.IsByName() || i.Author == c.Facts().Self() || !c.Facts().State().IsHonoured(&i.Invite) {
+			continue
+		}
+		account := i.Guest.String()
+		isMember := c.Facts().State().DevicesOf(i.Guest) > 0
+		if !isMember && !slices.ContainsFunc(v.Invited, func(p demes.PersonView) bool { return p.Account == account }) {
+			v.Invited = append(v.Invited, demes.PersonView{Account: account, Name: cmp.Or(wire.GetLine(i.GuestName), account[:8])})
+		}
+	}
 }
 
 // unarrivedOf returns the accounts of a prepared chat from which nothing has come.

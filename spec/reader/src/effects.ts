@@ -33,7 +33,7 @@ function invite(s: State, author: Member, payload: Hex) {
   need(uses >= 1 && uses <= 1000, "uses out of range")
   s.invites = s.invites.filter((i) => i.not_after_ms >= s.log_ms)
   need(s.invites.length < 256, "too many invites")
-  const made: InviteState = { ...rest, author: author.device, uses_left: uses, by_setting: false, guest: "", shown_from: 0n, position: 0n }
+  const made: InviteState = { ...rest, author: author.device, uses_left: uses, by_setting: false, guest: "", guest_name: "", shown_from: 0n, position: 0n }
   s.invites.push(made)
   if (s.rules < 4) return
   made.history = false
@@ -41,6 +41,7 @@ function invite(s: State, author: Member, payload: Hex) {
   if (id(rest.guest) === ZERO) return
   const authorsFrom = shownFrom(s, author.cert.account)
   made.guest = rest.guest
+  if (validName(rest.guest_name)) made.guest_name = rest.guest_name
   made.shown_from = rest.shown_from === 0n ? s.index : rest.shown_from > authorsFrom ? rest.shown_from : authorsFrom
   made.position = rest.shown_from === 0n ? s.position : 0n
 }

@@ -40,7 +40,7 @@ export interface Keeper { device: Hex; cert: DeviceCert; name: string; addresses
 export interface Gone { device: Hex; last_seq: bigint; last_hash: Hex; name: string; index: bigint; revoked: boolean; keeper: boolean }
 export interface InviteState {
   invite_key: Hex; author: Hex; uses_left: number; not_after_ms: bigint; history: boolean; keeper: boolean
-  by_setting: boolean; guest: Hex; shown_from: bigint; position: bigint
+  by_setting: boolean; guest: Hex; guest_name: string; shown_from: bigint; position: bigint
 }
 export interface HistoryChoice { on: boolean; chosen_at: bigint }
 export interface State {
@@ -64,7 +64,7 @@ export interface Messages {
   HandoverBody: { chat: Hex; to: Hex }
   HeadBody: { chat: Hex }
   HistoryChoice: HistoryChoice
-  Invite: { invite_key: Hex; uses: number; not_after_ms: bigint; history: boolean; keeper: boolean; by_setting: boolean; guest: Hex; shown_from: bigint }
+  Invite: { invite_key: Hex; uses: number; not_after_ms: bigint; history: boolean; keeper: boolean; by_setting: boolean; guest: Hex; guest_name: string; shown_from: bigint }
   JoinBody: JoinBody
   JoinRequest: JoinRequest
   KeeperChange: KeeperChange

@@ -42,7 +42,7 @@ function Saving({ chat, onClose }: { chat: string; onClose: () => void }) {
 /** Saves a chat as a ZIP, and shows the progress. */
 export function SaveDialog({ chat, open, onClose }: { chat: string; open: boolean; onClose: () => void }) {
   return (
-    <Dialog open={open} onClose={onClose} title={t('Save as a file')} description={t('The file has all that you see in this chat, with photos and imported messages. It is not encrypted.')}>
+    <Dialog open={open} onClose={onClose} title={t('Save as a file')} description={t('The file has this chat with its photos and imported messages, but no disappearing messages. It is not encrypted.')}>
       {open && <Saving chat={chat} onClose={onClose} />}
     </Dialog>
   )

@@ -9,5 +9,5 @@ export function TimerWarning({ chat, past }: { chat: Chat; past: Import }) {
   const seconds = chat.settings.disappear_after_s
   if (seconds === 0) return null
   const values = { n: wholeOf(past).messages, time: formatDuration(seconds) }
-  return <p className="inline-problem" role="alert">{t('All imported messages ({n}) then disappear after {time}, also for you. To keep them, turn off disappearing messages first.', values)}</p>
+  return <p className="inline-problem" role="alert">{t('For the others, all imported messages ({n}) disappear after {time}. You keep yours.', values)}</p>
 }

@@ -93,7 +93,7 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
   const id = useId()
   const name = useStore((state) => state.node?.name ?? '')
   const byMail = useStore((state) => usesMailbox(state, chat))
-  const asksStrangers = useStore((state) => state.network?.dht !== false)
+  const asksStrangers = useStore((state) => state.network?.dht !== false) && !chat.members.some(({ server, online }) => server !== undefined && online)
   const canConnect = useCan('connections')
   const state = { chat, invite, network: useNetwork(), byMail, canConnect, asksStrangers }
   if (isAsking) return <div className="invite-card"><Question takesFocus onAnswer={(yes) => void answered(yes)} /></div>

@@ -268,7 +268,8 @@ func (q *Queue) Open(group *mls.Group, from demes.DeviceID, all [][]byte) (rest 
 		if err != nil {
 			return false
 		}
-		isValid := q.facts.Now().Wall <= d.GetNotAfterMs() && !q.roster.IsOut(from)
+		maySend := !q.roster.IsOut(from) || d.GetFrame().GetOffer() != nil && q.roster.HasLeftFreely(from)
+		isValid := q.facts.Now().Wall <= d.GetNotAfterMs() && maySend
 		if isValid && len(q.received) < maxReceived {
 			q.received = append(q.received, Received{from, d.GetFrame()})
 		}

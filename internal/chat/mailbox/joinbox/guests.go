@@ -114,7 +114,7 @@ func (b *Boxes) reopenRequests() {
 			continue
 		}
 		hasMoved := open != nil && byNumber(open, stored) == 0 && open.Box != stored.Box // to the next return box
-		if open == nil || hasMoved {
+		if open == nil || hasMoved || isWithdrawal(open.Letter) {                        // too late: only its welcome lets it leave
 			b.guests.put(stored)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"crypto/ed25519"
 	"crypto/hpke"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
@@ -24,6 +26,8 @@ type Joiner struct {
 	answer  *wire.JoinAnswer
 	from    demes.DeviceID
 
+	requestAt, withdrawalAt uint64 // the numbers of the newest of each that the box has
+
 	note   *wire.PushNote // the newest that the box has for the route's server
 	noteAt uint64         // the number of its letter
 }
@@ -35,7 +39,7 @@ func NewJoiner(device ed25519.PrivateKey, route wire.MailRoute, request *wire.Jo
 
 // Request returns the signed letter with the request.
 func (j *Joiner) Request(now timing.Wall) []byte {
-	letter := &wire.LetterBody{Chat: j.route.Scope[:], Number: uint64(now), Join: j.request, Ask: &wire.EnclosureAsk{Key: j.key.PublicKey().Bytes()}}
+	letter := &wire.LetterBody{Chat: j.route.Scope[:], Number: max(uint64(now), j.withdrawalAt+1), Join: j.request, Ask: &wire.EnclosureAsk{Key: j.key.PublicKey().Bytes()}}
 	for _, d := range j.route.Believes {
 		letter.Believes = append(letter.Believes, d[:])
 	}
@@ -44,6 +48,15 @@ func (j *Joiner) Request(now timing.Wall) []byte {
 	}
 	return wire.SealLetter(j.device, letter)
 }
+
+// Withdrawal returns the signed letter that takes the request back: a newer one that asks for nothing.
+func (j *Joiner) Withdrawal(now timing.Wall) []byte {
+	ask := &wire.EnclosureAsk{Key: j.key.PublicKey().Bytes()}
+	return wire.SealLetter(j.device, &wire.LetterBody{Chat: j.route.Scope[:], Number: max(uint64(now), j.requestAt+1), Join: &wire.JoinAsk{}, Ask: ask})
+}
+
+// IsPosted reports whether the box has the request with all its revocations, and no later withdrawal.
+func (j *Joiner) IsPosted() bool { return j.requestAt > j.withdrawalAt }
 
 // SealGuestNote returns the signed letter that gives the route's server a note, or nil if the box has that. Post it after
 // the request.
@@ -58,11 +71,11 @@ func (j *Joiner) SealGuestNote(note *wire.PushNote, now timing.Wall) []byte {
 	return wire.SealLetter(j.device, &wire.LetterBody{Chat: j.route.Scope[:], Number: max(uint64(now), j.noteAt+1), GuestNote: sealed})
 }
 
-// Step handles a letter. It reports whether that is the device's own request, with all its revocations.
-func (j *Joiner) Step(raw []byte) (isRequest bool) {
+// Step handles a letter.
+func (j *Joiner) Step(raw []byte) {
 	body, from, err := wire.OpenLetter(raw, j.route.Scope)
 	if err != nil {
-		return false
+		return
 	}
 	key := j.key.PublicKey().Bytes()
 	for _, one := range body.GetEnclosures() {
@@ -88,7 +101,13 @@ func (j *Joiner) Step(raw []byte) (isRequest bool) {
 		j.note, _ = wire.OpenGuestNote(j.device, j.route.Server, j.route.Scope, body.GetGuestNote()) // nil: it is posted anew
 		j.noteAt = body.GetNumber()
 	}
-	return isOwn && isCurrent && bytes.Equal(body.GetAsk().GetKey(), key)
+	switch {
+	case !isOwn || !bytes.Equal(body.GetAsk().GetKey(), key):
+	case isWithdrawal(body):
+		j.withdrawalAt = max(j.withdrawalAt, body.GetNumber())
+	case isCurrent:
+		j.requestAt = max(j.requestAt, body.GetNumber())
+	}
 }
 
 // Result returns the welcome or refusal and its sender, or nil. A refusal counts only when the box is read to its end,
@@ -102,3 +121,6 @@ func (j *Joiner) Result(isRead bool) (*wire.JoinAnswer, demes.DeviceID) {
 
 // Waiting returns the newest response that says to wait, or nil.
 func (j *Joiner) Waiting() *wire.JoinAnswer { return cmp.Or(j.hint, j.waiting) }
+
+// isWithdrawal reports whether a letter takes back its sender's earlier requests in the same box.
+func isWithdrawal(l *wire.LetterBody) bool { return l.GetJoin() != nil && proto.Size(l.GetJoin()) == 0 }
