@@ -8,32 +8,36 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// notOwed is everything that a device need not get. It must get all else.
+// notOwed is everything that a device need not get. It must get all else. Each reason names its page in docs.
 var notOwed = []struct {
 	reason  string
 	applies func(w *denseWorld, v *visitor, it *item) bool
 }{
-	{"it is from before the person joined, and the link shares no history", func(_ *denseWorld, v *visitor, it *item) bool {
+	{"security.md: a guest reads from its join on", func(_ *denseWorld, v *visitor, it *item) bool {
 		return !slices.Contains(it.audience, v.owner)
 	}},
-	{"the person has left or is removed", func(w *denseWorld, v *visitor, it *item) bool {
+	{"guide.md: who has left or is removed gets nothing more", func(w *denseWorld, v *visitor, it *item) bool {
 		return w.isOut(v.owner) && (it.chat == w.chat || !v.hasJoined(it.chat))
 	}},
-	{"a removal voids what its target wrote, unless that has settled", func(w *denseWorld, _ *visitor, it *item) bool {
+	{"further-limits.md: a removal voids what its target wrote, unless that has settled", func(w *denseWorld, _ *visitor, it *item) bool {
 		isKept := !it.settledAt.IsZero() && it.kind == kindText
 		return w.exits[it.author.owner].isRemoval && it.chat == w.chat && !isKept
 	}},
-	{"its author has left, and nobody got it in the relay's time", func(w *denseWorld, _ *visitor, it *item) bool {
+	{"further-limits.md: its author has left, and nobody got it in the relay's time", func(w *denseWorld, _ *visitor, it *item) bool {
 		hasCopy := slices.ContainsFunc(w.visitors, func(v *visitor) bool { return v.has(it) && !w.isOut(v.owner) })
 		isAtRelay := time.Since(it.promisedAt) <= noteLife && w.relayLost.Before(it.writtenAt)
 		return w.isOut(it.author.owner) && it.chat == w.chat && !hasCopy && !isAtRelay
 	}},
-	{"an invitation to a private chat travels in a shared chat, and its author has left the only one", func(w *denseWorld, v *visitor, it *item) bool {
-		return it.chat != w.chat && w.isOut(it.author.owner) && !v.hasJoined(it.chat)
+	{"further-limits.md: an invitation travels in a shared chat, and its author was out of it before the reader looked in time", func(w *denseWorld, v *visitor, it *item) bool {
+		exit := w.exits[it.author.owner]
+		wasPosted := !it.promisedAt.IsZero() && it.promisedAt.Before(exit.at) && w.relayLost.Before(it.writtenAt)
+		looksInTime := func(s stay) bool { return s.at.After(it.promisedAt) && s.at.Sub(it.writtenAt) <= noteLife }
+		mustArrive := wasPosted && !exit.isRemoval && slices.ContainsFunc(v.stays, looksInTime)
+		return it.chat != w.chat && w.isOut(it.author.owner) && !v.hasJoined(it.chat) && !mustArrive
 	}},
-	{"its user has deleted it on this device", (*denseWorld).hasDeleted},
-	{"only admins post", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayBeBarred(it) }},
-	{"it may have arrived, and disappeared since", func(w *denseWorld, v *visitor, it *item) bool {
+	{"guide.md: its user has deleted it on this device", (*denseWorld).hasDeleted},
+	{"guide.md: only admins post", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayBeBarred(it) }},
+	{"guide.md: it may have arrived, and disappeared since", func(w *denseWorld, v *visitor, it *item) bool {
 		isAfterWriting := func(at time.Time) bool {
 			return !at.Before(w.firstItemOf(it.chat, it.id).writtenAt) && time.Since(at) > denseTimer-time.Hour
 		}
@@ -43,7 +47,7 @@ var notOwed = []struct {
 		hasKeys := slices.Contains(it.known, v) && !it.isForNobody
 		return w.mayHaveExpired(it) && (!hasKeys || time.Since(it.writtenAt) > month)
 	}},
-	{"by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
+	{"further-limits.md: by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
 		return it.kind == kindFile && !slices.Contains(it.known, v) && time.Since(it.writtenAt) > maxFileAge
 	}},
 }

@@ -122,3 +122,11 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, firstDeeds, planted.Bugs{})) })
 	}
 }
+
+func TestSeedsOfDenseWorldsWithLocalDeletions(t *testing.T) {
+	longtest.Only(t)
+	const deeds = 16
+	t.Run("a file is repeated for a reader who has deleted its message", func(t *testing.T) {
+		reportDense(t, playDenseSeed(t, 201, deeds, planted.Bugs{}))
+	})
+}

@@ -10,13 +10,13 @@ import (
 
 // checkSaved returns an error unless a running device's export of a chat verifies, and has each text and file that the
 // chat shows, and none that disappears.
-func (d *device) checkSaved(chat demes.ChatID) error {
+func (d *device) checkSaved(chat demes.ChatID, isTimerSet bool) error {
 	shown, err := d.messages(chat)
 	if err != nil {
 		return nil // it shows nothing
 	}
 	view, _ := d.Chat(ctx, chat) // it has shown the messages
-	hasTimer := view.Settings.DisappearAfterS > 0 || view.PendingSettings != nil && view.PendingSettings.DisappearAfterS > 0
+	hasTimer := isTimerSet || view.Settings.DisappearAfterS > 0 || view.PendingSettings != nil && view.PendingSettings.DisappearAfterS > 0
 	saved := map[string]int{}
 	export, err := d.Transcript(ctx, chat, transcript.Part{})
 	if err == nil {
@@ -53,7 +53,7 @@ func (d *device) checkSaved(chat demes.ChatID) error {
 }
 
 func (w *world) checkSavedChat(s, _ *snapshot) error {
-	if err := s.checkSaved(w.chat); err != nil {
+	if err := s.checkSaved(w.chat, false); err != nil {
 		return fmt.Errorf("%s %w", s.name, err)
 	}
 	return nil
@@ -62,7 +62,8 @@ func (w *world) checkSavedChat(s, _ *snapshot) error {
 // judgeSaved checks each chat of a running device.
 func (w *denseWorld) judgeSaved(v *visitor) {
 	for id := range v.chats() {
-		if err := v.checkSaved(id); err != nil {
+		isTimerSet := id == w.chat && !w.timerSetAt.IsZero() && w.isOut(v.owner) // who has left is shown no pending setting
+		if err := v.checkSaved(id, isTimerSet); err != nil {
 			w.flag(ruleSaved, v, "%v", err)
 		}
 	}

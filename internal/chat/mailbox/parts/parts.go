@@ -106,6 +106,8 @@ type storedFiles struct {
 	Files map[string]*fileRecord `json:",omitempty"` // by id
 	Last  timing.Wall            `json:",omitempty"` // the number of this device's last file letter that a relay took
 	Spent map[demes.DeviceID]int `json:",omitempty"` // bytes of the service budget, since each one's last request
+
+	Unwanted []demes.Hash `json:",omitempty"` // deleted files whose requests have to be withdrawn
 }
 
 // New returns the Planner of a chat. stored is a result of Stored; if it is unreadable, files are posted and requested
@@ -126,7 +128,7 @@ func (m *Planner) At(now demes.Now) *Planner {
 
 // Stored returns what the caller has to persist, or nil.
 func (m *Planner) Stored() (raw []byte) {
-	if len(m.stored.Files) > 0 {
+	if len(m.stored.Files)+len(m.stored.Unwanted) > 0 {
 		raw, _ = json.Marshal(m.stored) // never fails
 	}
 	return raw
