@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
+	"github.com/demes-chat/demes/mls"
 )
 
 // The user can delete messages from this device only: a single message, or the whole history so far. The events
@@ -52,7 +53,7 @@ func (c *Contents) DeleteHere(id demes.EventID) error {
 	}
 	if id.Device == c.facts.Self() && c.outbox.IsUnsigned(id.Seq) {
 		if !c.outbox.IsClosed() {
-			return demes.Problem(demes.CodeWrongPhase, "This message has not been sent yet", "Wait until it is sent, or delete it for everyone.")
+			return errNotSent
 		}
 		c.eraseUnsent(id.Seq, dropped)
 		return nil
@@ -68,9 +69,24 @@ func (c *Contents) DeleteHere(id demes.EventID) error {
 	if e == nil || e.Kind != demes.KindMessage {
 		return demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
 	}
+	if c.isOnlyReadableHere(e) {
+		return errNotSent
+	}
 	c.deleteLocally(e)
 	c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	return nil
+}
+
+var errNotSent = demes.Problem(demes.CodeWrongPhase, "This message has not been sent yet", "Wait until it is sent, or delete it for everyone.")
+
+// isOnlyReadableHere reports whether e is a pending content of this device that is encrypted for nobody. Its readers
+// get it only from this plaintext.
+func (c *Contents) isOnlyReadableHere(e *demes.Event) bool {
+	if e.ID.Device != c.facts.Self() || c.facts.Pending().Get(e.ID) == nil || len(e.Plain) <= 1 || c.outbox.IsClosed() {
+		return false
+	}
+	header, err := mls.Inspect(e.Payload)
+	return err == nil && header.Epoch == 0 && c.facts.State().Epoch > 0
 }
 
 var errKeeper = demes.Problem(demes.CodeNotAllowed, "This device is a server of the chat, not a member", "It holds only encrypted messages, and deletes them by itself.")
@@ -94,7 +110,7 @@ func (c *Contents) Clear() error {
 	if c.facts.IsKeeper() {
 		return errKeeper
 	}
-	events := c.facts.Pending().InOrder()
+	events := slices.DeleteFunc(slices.Clone(c.facts.Pending().InOrder()), c.isOnlyReadableHere)
 	for _, id := range c.aside.events.order {
 		entry, known, err := c.facts.Store().Event(c.facts.ChatID(), id)
 		if err != nil {

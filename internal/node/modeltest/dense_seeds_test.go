@@ -126,7 +126,14 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 func TestSeedsOfDenseWorldsWithLocalDeletions(t *testing.T) {
 	longtest.Only(t)
 	const deeds = 16
-	t.Run("a file is repeated for a reader who has deleted its message", func(t *testing.T) {
-		reportDense(t, playDenseSeed(t, 201, deeds, planted.Bugs{}))
-	})
+	for _, c := range []struct {
+		seed  uint64
+		fault string
+	}{
+		{201, "a file is repeated for a reader who has deleted its message"},
+		{203, "the withdrawal of that request has expired unread"},
+		{212, "an author deletes the only readable copy of a message for nobody"},
+	} {
+		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, deeds, planted.Bugs{})) })
+	}
 }

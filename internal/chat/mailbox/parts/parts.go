@@ -6,6 +6,7 @@
 //	parts.go    the Planner and what it is given
 //	read.go     applying received file letters
 //	record.go   what the mailbox has carried of each file; service.go has the open requests
+//	unwanted.go requests that this device withdraws
 //	origin.go   what the chat says about a file's message
 //	due.go      what has to be posted
 //	post.go     the next letter
@@ -107,7 +108,7 @@ type storedFiles struct {
 	Last  timing.Wall            `json:",omitempty"` // the number of this device's last file letter that a relay took
 	Spent map[demes.DeviceID]int `json:",omitempty"` // bytes of the service budget, since each one's last request
 
-	Unwanted []demes.Hash `json:",omitempty"` // deleted files whose requests have to be withdrawn
+	Unwanted []unwanted `json:",omitempty"` // sorted by id
 }
 
 // New returns the Planner of a chat. stored is a result of Stored; if it is unreadable, files are posted and requested

@@ -3,7 +3,6 @@ package parts
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -53,7 +52,7 @@ func (m *Planner) Review(mayPost bool) *Letter {
 	m.preemptRepetition(a)
 	m.Drive.SetStatus(m.postStatus(files, a))
 	m.reviewAt = 0
-	if len(files)+len(m.stored.Unwanted) == 0 {
+	if len(files) == 0 && !m.owesWithdrawal() {
 		return nil
 	}
 	nextHour := m.wall - m.wall%hour + hour // the budget renews on the hour
@@ -104,12 +103,12 @@ func (m *Planner) currentFiles() (files []File, isReady bool) {
 	maps.DeleteFunc(m.origins, func(id demes.Hash, _ Origin) bool { return !known[id] })
 	maps.DeleteFunc(m.stored.Files, func(text string, r *fileRecord) bool {
 		id, err := demes.ParseHash(text)
-		if err == nil && !known[id] && r.hasOpenRequest() && len(m.stored.Unwanted) < wire.MaxFileIDs {
-			m.stored.Unwanted = append(m.stored.Unwanted, id)
+		if err == nil && !known[id] {
+			m.addUnwanted(id, r)
 		}
 		return err != nil || !known[id]
 	})
-	slices.SortFunc(m.stored.Unwanted, func(a, b demes.Hash) int { return slices.Compare(a[:], b[:]) })
+	m.pruneUnwanted(known)
 	if l := m.posting; l != nil && l.file != (demes.Hash{}) && !known[l.file] {
 		l.IsWithdrawn = true
 	}
@@ -141,7 +140,7 @@ func (m *Planner) mayPost(f dueFile) bool {
 // nextLetter returns the agenda's receipts and requests if their delay has passed, or else a part of its first file that
 // may go now.
 func (m *Planner) nextLetter(a agenda) *Letter {
-	if m.hasElapsed(&m.receiptsAt, len(a.receipts)+len(a.requests)+len(a.queries)+len(m.stored.Unwanted) > 0, receiptDelay) {
+	if m.hasElapsed(&m.receiptsAt, len(a.receipts)+len(a.requests)+len(a.queries) > 0 || m.owesWithdrawal(), receiptDelay) {
 		if !m.verifyAskers(a.receipts...) {
 			return nil
 		}
@@ -187,14 +186,10 @@ func (m *Planner) receiptsLetter(a agenda) *Letter {
 	for _, id := range a.queries {
 		body.Unconfirmed = append(body.Unconfirmed, id[:])
 	}
-	unwanted := slices.Clone(m.stored.Unwanted[:min(len(m.stored.Unwanted), wire.MaxFileIDs-len(a.requests))])
-	for _, id := range unwanted { // a request for no part replaces the earlier one
-		body.Wants = append(body.Wants, id[:])
-		body.HeldParts = append(body.HeldParts, math.MaxUint32)
-	}
+	onWithdrawn := m.addWithdrawals(body)
 	m.receiptsAt = 0
 	return m.seal(dueFile{}, body, func(number timing.Wall) {
-		m.stored.Unwanted = slices.DeleteFunc(m.stored.Unwanted, func(id demes.Hash) bool { return slices.Contains(unwanted, id) })
+		onWithdrawn(number)
 		for id, posted := range confirmed {
 			r := m.edit(id)
 			r.Confirmed, r.ReceiptAt, r.Querying = posted, number, false

@@ -43,6 +43,7 @@ func (m *Planner) Step(l wire.OpenedFileLetter) {
 	}
 	part := partIn(l.FileLetter)
 	if id, err := part.Verify(); err == nil && part.Size <= demes.MaxMailedInParts {
+		m.recordCopy(id, number)
 		m.enqueue(earlyPart{Part: part, id: id, posted: number, own: l.From == m.self})
 	}
 	if !m.Drive.IsPeer(l.From) {

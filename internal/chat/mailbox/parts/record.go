@@ -46,9 +46,6 @@ func (r fileRecord) isAwaited() bool {
 	return isOpen || slices.ContainsFunc(r.parts(), partRecord.isRequested)
 }
 
-// hasOpenRequest reports whether other devices may still serve a request of this one.
-func (r fileRecord) hasOpenRequest() bool { return r.Asked != 0 && (r.Asks > 0 || r.Confirmed == 0) }
-
 // parts returns a copy of the records of all parts that a file can have.
 func (r fileRecord) parts() []partRecord {
 	all := make([]partRecord, maxFileParts)
