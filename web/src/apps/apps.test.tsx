@@ -229,7 +229,7 @@ it('sends a photo from an app only when the user does, and has its place removed
   fireEvent(window, new MessageEvent('message', { source, data: { app: 'chat', file: { name: 'lake.jpg', blob: new Blob(['photo']), original: true } } }))
   await screen.findByRole('button', { name: 'Remove lake.jpg' })
   expect(asked).toEqual([])
-  act(() => session.outbox.add('c8', { text: '' }, takeAttached('c8')))
+  act(() => void session.outbox.add('c8', { text: '' }, takeAttached('c8')))
   await vi.waitFor(() => expect(send).toHaveBeenCalledOnce(), 10_000)
   expect(asked).toEqual([expect.stringContaining('remove_place=true')])
   vi.unstubAllGlobals()

@@ -1,4 +1,4 @@
-import { type KeyboardEvent, type MouseEvent, useEffect, useId, useLayoutEffect, useRef, useState } from 'react'
+import { type KeyboardEvent, type MouseEvent, type RefObject, useEffect, useId, useLayoutEffect, useRef, useState } from 'react'
 import type { Chat, Message } from '../api/types'
 import { Attachments } from '../files/Attachments'
 import { fileLimit, isTooLarge } from '../files/limit'
@@ -19,6 +19,7 @@ import { EmojiButton } from './EmojiButton'
 import { formatByKey } from './formatting'
 import { pastedFiles } from './pasted'
 import { type Suggestion, useCompletion, withEmoji } from './useCompletion'
+import { useStoringText } from './useStoringText'
 
 /** The node rejects longer messages: 16 KiB of UTF-8. */
 const TEXT_LIMIT_BYTES = 16_384
@@ -43,15 +44,13 @@ const keepFocus = (event: MouseEvent) => event.preventDefault()
 /** An on-screen keyboard has no Shift+Enter, so there Enter begins a line. */
 const isSendKey = (event: KeyboardEvent) => event.key === 'Enter' && (isTouchScreen() ? event.ctrlKey || event.metaKey : !event.shiftKey)
 
-function useAutoGrow(text: string) {
-  const field = useRef<HTMLTextAreaElement>(null)
+function useAutoGrow(field: RefObject<HTMLTextAreaElement | null>, text: string): void {
   useLayoutEffect(() => {
     const area = field.current
     if (area === null) return
     area.style.height = 'auto'
     area.style.height = `${area.scrollHeight + area.offsetHeight - area.clientHeight}px`
-  }, [text])
-  return field
+  }, [field, text])
 }
 
 /** The text in the field: the draft, or the message that the user is editing. The draft comes back afterwards. */
@@ -98,7 +97,10 @@ export function Composer(props: ComposerProps) {
   const { chat, names, thread, replyTo, onReplyEnd, editing, onEditEnd, onEditLast } = props
   const session = useSession()
   const { text, change } = useText(chat, editing)
-  const field = useAutoGrow(text)
+  const field = useRef<HTMLTextAreaElement>(null)
+  const { storingText, keepUntil } = useStoringText(field)
+  const shownText = text === '' && editing === null ? storingText : text
+  useAutoGrow(field, shownText)
   const uploads = useUploads(chat.id)
   const attached = uploads.length > 0
   const limit = useStore((state) => fileLimit(state, chat.id))
@@ -135,7 +137,7 @@ export function Composer(props: ComposerProps) {
   }
   const sendFiles = (caption: string) => session.outbox.add(chat.id, { text: caption, replyTo: answers }, takeAttached(chat.id))
   const sendPlace = (place: string) => {
-    session.send(chat.id, place, answers)
+    void session.send(chat.id, place, answers)
     onReplyEnd()
   }
   const clear = () => {
@@ -147,8 +149,8 @@ export function Composer(props: ComposerProps) {
     if (isEmpty || tooLong || tooLarge) return
     write()
     if (editing !== null) return void save(editing, message)
-    if (attached) sendFiles(message)
-    else session.send(chat.id, message, answers, link.preview)
+    const stored = attached ? sendFiles(message) : session.send(chat.id, message, answers, link.preview)
+    void keepUntil(stored, text)
     clear()
   }
   const cancel = () => {
@@ -178,13 +180,13 @@ export function Composer(props: ComposerProps) {
           className="composer-field"
           data-region
           rows={1}
-          dir={directionOfField(text)}
+          dir={directionOfField(shownText)}
           aria-label={editing === null ? t('Message') : t('Edit message')}
           aria-autocomplete="list"
           aria-controls={id}
           aria-activedescendant={suggestions.length === 0 ? undefined : `${id}-${selected}`}
           placeholder={editing !== null ? t('Edit message') : attached ? t('Add a caption') : thread === undefined ? t('Message') : t('Reply in thread')}
-          value={text}
+          value={shownText}
           onChange={(event) => {
             changed(event.target.value)
             cursorMoved() // an input method may commit text without a key event
@@ -201,7 +203,7 @@ export function Composer(props: ComposerProps) {
         />
         <EmojiButton field={field} text={text} onChange={changed} />
         {editing === null && text === '' && !attached && canRecord() ? (
-          <VoiceButton chat={chat.id} onAttached={write} onSend={() => { sendFiles(''); onReplyEnd() }} />
+          <VoiceButton chat={chat.id} onAttached={write} onSend={() => { void sendFiles(''); onReplyEnd() }} />
         ) : (
           <IconButton
             label={editing === null ? t('Send') : t('Save')} keys="Enter" icon={editing === null ? 'send' : 'check'}

@@ -1,4 +1,4 @@
-import { cleanup, fireEvent, screen } from '@testing-library/react'
+import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Message } from '../api/types'
 import { rightsFor } from '../state/rights'
@@ -36,12 +36,32 @@ describe('the composer', () => {
     expect(screen.getAllByRole('option').map((option) => option.textContent)).toEqual([expect.stringContaining('bob')])
   })
 
-  it('sends on Enter and is empty again', () => {
+  it('keeps a text in the field until it is stored, and sends it once', async () => {
+    const { session } = show()
+    const store = vi.fn()
+    const send = vi.spyOn(session, 'send').mockReturnValue(new Promise((resolve) => void store.mockImplementation(resolve)))
+    type('hello')
+    fireEvent.keyDown(field(), { key: 'Enter' })
+    fireEvent.keyDown(field(), { key: 'Enter' })
+    expect([field().value, send.mock.calls.length]).toEqual(['hello', 1])
+    await act(async () => store())
+    expect(field().value).toBe('')
+  })
+
+  it('makes room for the next text while one is being stored', () => {
+    show()
+    type('hello')
+    fireEvent.keyDown(field(), { key: 'Enter' })
+    fireEvent(field(), new InputEvent('beforeinput'))
+    expect(field().value).toBe('')
+  })
+
+  it('sends on Enter and is empty again', async () => {
     const { sent } = show()
     type('hello')
     fireEvent.keyDown(field(), { key: 'Enter' })
     expect(sent).toEqual([{ chat: 'c1', text: 'hello', replyTo: undefined }])
-    expect(field().value).toBe('')
+    await waitFor(() => expect(field().value).toBe(''))
   })
 
   it.each([['removes a caption', 1], ['does not empty a message without files', 0]])('%s', (_, count) => {

@@ -75,7 +75,7 @@ it('stores nothing that disappears, nobody as online, and no draft', () => {
 it('shows the screen, sends and marks nothing until the node runs, and then has the node’s messages', async () => {
   const { world, session, open, texts } = setUp(toStore(screenOf([{ ...hello, id: 'gone', text: 'old' }])))
   session.select(family.id)
-  session.send(family.id, 'meanwhile')
+  void session.send(family.id, 'meanwhile')
   await vi.advanceTimersByTimeAsync(15_000)
   expect([texts(), session.store.get().rooms[family.id]?.outbox.length, world.requests]).toEqual([['old'], 1, []])
   await open()

@@ -49,17 +49,18 @@ export class Outbox {
     this.#persisted = new PersistedOutbox(store, api, (chat) => void this.#flush(chat))
   }
 
-  /** Queues a message, which appears once it is persisted. Many files take several messages, of which the first has the text and the reply. */
-  add(chat: string, message: Outgoing, uploads: readonly Upload[] = []): void {
+  /** Queues a message, and resolves once it is persisted and appears. Many files take several messages, of which the first has the text and the reply. */
+  async add(chat: string, message: Outgoing, uploads: readonly Upload[] = []): Promise<void> {
     const [key, own] = [crypto.randomUUID(), uploads.slice(0, TOGETHER)]
     const item = { ...message, key, files: own.length === 0 ? undefined : own.length, at: new Date().toISOString(), sending: false }
-    void this.#persisted.add(chat, item, own)
-    if (uploads.length > TOGETHER) this.add(chat, { text: '' }, uploads.slice(TOGETHER))
+    const persisted = this.#persisted.add(chat, item, own)
+    if (uploads.length > TOGETHER) await this.add(chat, { text: '' }, uploads.slice(TOGETHER))
+    await persisted
   }
 
   /** Queues a copy of a message, with its files or its poll. */
   addCopy(chat: string, { chat: from, text, poll, files = [] }: Message, more: Pick<Outgoing, 'replyTo' | 'forwarded'>): void {
-    this.add(chat, { ...more, text, poll: poll && withoutAnswers(poll) }, files.map((file) => copyOf(from, file)))
+    void this.add(chat, { ...more, text, poll: poll && withoutAnswers(poll) }, files.map((file) => copyOf(from, file)))
   }
 
   retry(chat: string, key: string): void {

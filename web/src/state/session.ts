@@ -224,8 +224,8 @@ export class Session {
   }
 
   /** Queues a message. It waits in the page until the node has stored it. */
-  send(chat: string, text: string, replyTo?: string, preview?: LinkPreview): void {
-    this.outbox.add(chat, { text, replyTo, preview })
+  send(chat: string, text: string, replyTo?: string, preview?: LinkPreview): Promise<void> {
+    return this.outbox.add(chat, { text, replyTo, preview })
   }
 
   edit(message: Message, text: string): Promise<boolean> {

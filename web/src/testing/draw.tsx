@@ -9,7 +9,7 @@ import { Store } from '../state/store'
 export function draw(part: ReactNode, ...actions: Action[]) {
   const session = new Session(new Store())
   const sent: { chat: string; text: string; replyTo?: string }[] = []
-  session.send = (chat, text, replyTo) => void sent.push({ chat, text, replyTo })
+  session.send = async (chat, text, replyTo) => void sent.push({ chat, text, replyTo })
   session.typing = () => undefined
   actions.forEach(session.store.dispatch)
   const around = (inner: ReactNode) => <SessionContext value={session}>{inner}</SessionContext>
