@@ -8,6 +8,7 @@ type StatusView struct {
 	Lacking []PersonView `json:"lacking,omitempty" doc:"With partly_delivered: the people who have not confirmed the message."`
 	Expires bool         `json:"expires,omitempty" doc:"With unsent: the message's timer runs already, so it may disappear before anybody gets it."`
 
+	CanClose bool `json:"can_close,omitempty" doc:"Everything has left this device, so DeMes may be closed. A client also checks its own queue."`
 	ComeBack bool `json:"come_back,omitempty" doc:"With invited: the user has to open DeMes again after the invited have, before they can read."`
 }
 

@@ -4984,6 +4984,8 @@ export interface components {
              * @enum {string}
              */
             action?: "delivery" | "continue";
+            /** @description Everything has left this device, so DeMes may be closed. A client also checks its own queue. */
+            can_close?: boolean;
             /**
              * @description Later releases may add causes.
              * @enum {string}

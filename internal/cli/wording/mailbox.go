@@ -54,12 +54,12 @@ func mailedSign(chat demes.ChatView) string {
 	var sentences []string
 	readers, rest := otherPeople(chat)
 	if len(readers)+len(rest) == 0 && len(chat.Removing) > 0 {
-		return "You can close DeMes"
+		return withClosing(chat, "")
 	}
 	if len(readers) > 0 && areAllLongAway(chat) {
-		sentences = append(sentences, "Nothing has come from "+listNames(readers)+" for weeks. This is kept for them. You can close DeMes")
+		sentences = append(sentences, withClosing(chat, "Nothing has come from "+listNames(readers)+" for weeks. This is kept for them"))
 	} else if len(readers) > 0 || len(rest) == 0 {
-		sentences = append(sentences, "Waiting for "+listNames(readers)+". You can close DeMes")
+		sentences = append(sentences, withClosing(chat, "Waiting for "+listNames(readers)))
 	}
 	when := "when you are online together"
 	if Unreachable(chat) != "" {

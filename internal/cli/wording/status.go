@@ -6,6 +6,8 @@ import (
 	"github.com/demes-chat/demes"
 )
 
+const closeSign = "You can close DeMes"
+
 var statusSigns = map[demes.StatusCause]string{
 	demes.StatusRemoved:       RemovalSign,
 	demes.StatusStalled:       "Nothing gets through at the host's device",
@@ -18,7 +20,6 @@ var statusSigns = map[demes.StatusCause]string{
 	demes.StatusConsent:       "This chat has a mailbox, which this device does not use",
 	demes.StatusFilesLater:    "Files go out over the next days, when DeMes is open: the mailbox has a daily limit",
 	demes.StatusFilesTomorrow: "A file goes out tomorrow, when DeMes is open: today's limit for the mailbox is reached",
-	demes.StatusStored:        "The server has it for the others. You can close DeMes",
 }
 
 // Status words a chat's status. It is empty if there is none. The messages only add the progress of their files.
@@ -36,6 +37,8 @@ func Status(chat demes.ChatView, messages ...demes.MessageView) string {
 		return sign
 	case demes.StatusMailed:
 		return mailedSign(chat)
+	case demes.StatusStored:
+		return withClosing(chat, "The server has it for the others")
 	case demes.StatusPartlyDelivered:
 		return "Everyone but " + demes.NamesTitle(chat.Status.Lacking) + " has your last message"
 	case demes.StatusChange:
@@ -82,7 +85,18 @@ func invitedSign(chat demes.ChatView) string {
 	if chat.Status.ComeBack {
 		return sign + " to join. You can close DeMes, but have to come back"
 	}
-	return sign + " to open DeMes. You can close DeMes"
+	return withClosing(chat, sign+" to open DeMes")
+}
+
+// withClosing adds to a sign that DeMes can be closed, if the chat's status says so.
+func withClosing(chat demes.ChatView, sign string) string {
+	if !chat.Status.CanClose {
+		return sign
+	}
+	if sign == "" {
+		return closeSign
+	}
+	return sign + ". " + closeSign
 }
 
 // HasUnsent reports whether a chat's status is that something has yet to leave this device.

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/demes-chat/demes"
@@ -46,9 +47,15 @@ func TestOnlyARelaysWordLetsTheUserCloseDeMes(t *testing.T) {
 		demes.StatusRemoved: RemovalSign,
 		"":                  "",
 	} {
-		chat.Status = &demes.StatusView{Cause: cause}
+		chat.Status = &demes.StatusView{Cause: cause, CanClose: cause == demes.StatusMailed}
 		if got := Status(chat); got != want {
 			t.Errorf("the sign is %q, want %q", got, want)
+		}
+	}
+	for _, cause := range []demes.StatusCause{demes.StatusMailed, demes.StatusStored, demes.StatusInvited} {
+		chat.Status = &demes.StatusView{Cause: cause}
+		if got := Status(chat); strings.Contains(got, "close") {
+			t.Errorf("something is still on this device, and the sign is %q", got)
 		}
 	}
 }

@@ -12,6 +12,9 @@ import (
 // maxLacking is how many people a status names. In a large group, somebody is always away.
 const maxLacking = 3
 
+// restingCauses are the causes with which this device's messages have got as far as it can take them.
+var restingCauses = []demes.StatusCause{demes.StatusInvited, demes.StatusMailed, demes.StatusStored}
+
 // situation has the facts from which a chat's status follows.
 type situation struct {
 	*demes.ChatView
@@ -88,6 +91,7 @@ func (s situation) status() *demes.StatusView {
 			status.Lacking = s.lacking
 		}
 		status.ComeBack = rule.cause == demes.StatusInvited && s.offers.NeedsAuthor
+		status.CanClose = slices.Contains(restingCauses, rule.cause) && !status.ComeBack && !s.holdsFile()
 		status.Expires = rule.cause == demes.StatusUnsent && s.isExpiring
 		return status
 	}
@@ -120,9 +124,8 @@ func invitesPerson(e *demes.Event) bool {
 // awaitsOnlyInvited reports whether the user's messages can get no further until somebody follows an invitation.
 func (s situation) awaitsOnlyInvited() bool {
 	waits := s.isUnsent || s.isMailed || s.isAtKeeper
-	isLeaving := s.isUploading || s.files[demes.WaitsForPosting]
 	hasReaders := len(s.offers.Prepared) > 0 || slices.ContainsFunc(s.Members, func(m demes.MemberView) bool { return m.Device != s.Me })
-	isPosting := hasReaders && (s.isUnsent || s.Unposted || isLeaving)
+	isPosting := hasReaders && (s.isUnsent || s.Unposted || s.isFileLeaving())
 	return s.InvitedByMail && s.isOnlyPerson() && waits && !isPosting
 }
 

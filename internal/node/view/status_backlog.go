@@ -19,6 +19,7 @@ type backlog struct {
 	isMailed    bool
 	isAtKeeper  bool
 	isUploading bool               // a keeper is fetching a file
+	hasOnlyCopy bool               // of a file that needs a link
 	lacking     []demes.PersonView // set once somebody else has it
 	files       map[demes.FileWait]bool
 }
@@ -168,7 +169,17 @@ func (b *backlog) addFiles(files []demes.FileView, hasKeeper bool) (waits bool) 
 		b.isAtKeeper = b.isAtKeeper && file.Keepers > 0
 		isLeaving := isUploading || file.Waits.IsUnposted()
 		awaitsKeeper := hasKeeper && file.Copies+file.Keepers == 1
-		waits = waits || isLeaving || awaitsKeeper
+		isOnlyCopy := file.Waits == demes.WaitsForConnection && file.Copies+file.Keepers == 1 && file.Reduced == nil
+		b.hasOnlyCopy = b.hasOnlyCopy || isOnlyCopy
+		waits = waits || isLeaving || awaitsKeeper || isOnlyCopy
 	}
 	return waits
 }
+
+// isFileLeaving reports whether a file is on its way to a keeper or the mailbox, today or later.
+func (b *backlog) isFileLeaving() bool {
+	return b.isUploading || b.files[demes.WaitsForPosting] || b.files[demes.WaitsForTomorrow] || b.files[demes.WaitsForLater]
+}
+
+// holdsFile reports whether a file has yet to leave this device.
+func (b *backlog) holdsFile() bool { return b.isFileLeaving() || b.hasOnlyCopy }

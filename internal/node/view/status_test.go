@@ -27,6 +27,11 @@ func TestAChatHasOneStatus(t *testing.T) {
 	file := func(wait demes.FileWait) fact {
 		return func(s *situation) { s.files = map[demes.FileWait]bool{wait: true} }
 	}
+	onlyCopy := func(s *situation) { s.addFiles([]demes.FileView{{Waits: demes.WaitsForConnection, Copies: 1}}, false) }
+	prepared := func(s *situation) {
+		s.Members, s.Invited, s.InvitedByMail = s.Members[:1], make([]demes.PersonView, 1), true
+		s.offers.Prepared = []string{"bo"}
+	}
 	covered := map[demes.StatusCause]bool{}
 	for name, c := range map[string]struct {
 		want  string
@@ -40,16 +45,19 @@ func TestAChatHasOneStatus(t *testing.T) {
 		"no consent yet":           {"consent delivery", []fact{mailbox}},
 		"consent refused":          {"", []fact{mailbox, func(s *situation) { s.settings.MailboxesAsked = true }}},
 		"a request":                {"", []fact{mailbox, func(s *situation) { s.Request = &demes.PersonView{} }}},
-		"an own mailbox":           {"mailed", []fact{mailbox, mailed, func(s *situation) { s.OwnMailbox = true }}},
+		"an own mailbox":           {"mailed close", []fact{mailbox, mailed, func(s *situation) { s.OwnMailbox = true }}},
 		"not at a relay":           {"posting", []fact{mail, unsent, overdue}},
-		"at a relay":               {"mailed", []fact{mail, mailed, changing, file(demes.WaitsForConnection)}},
+		"at a relay":               {"mailed close", []fact{mail, mailed, changing, file(demes.WaitsForConnection)}},
+		"its file is too large":    {"mailed", []fact{mail, mailed, file(""), onlyCopy}},
+		"the invited can read":     {"invited close", []fact{mail, mailed, prepared}},
+		"but not today's file":     {"files_tomorrow", []fact{mail, mailed, prepared, file(demes.WaitsForTomorrow)}},
 		"its file is not":          {"posting", []fact{mail, mailed, file(demes.WaitsForPosting)}},
 		"its file waits a day":     {"files_tomorrow", []fact{mail, mailed, file(demes.WaitsForTomorrow)}},
 		"its file waits longer":    {"files_later", []fact{mail, mailed, file(demes.WaitsForLater)}},
 		"its file is uploading":    {"", []fact{mail, mailed, atKeeper, func(s *situation) { s.isUploading = true }}},
 		"an earlier one is not":    {"partly_posted", []fact{mail, mailed, func(s *situation) { s.Unposted = true }}},
 		"after a restore":          {"awaits_member", []fact{mail, unsent, func(s *situation) { s.AwaitsMember = true }}},
-		"at a keeper":              {"stored", []fact{atKeeper}},
+		"at a keeper":              {"stored close", []fact{atKeeper}},
 		"messages are missing":     {"behind", []fact{mail, mailed, func(s *situation) { s.Behind = demes.BehindKnown }}},
 		"networks apart":           {"unreachable delivery", []fact{unreachable, mail}},
 		"and something is written": {"unreachable delivery!", []fact{unreachable, unsent}},
@@ -72,6 +80,7 @@ func TestAChatHasOneStatus(t *testing.T) {
 		}}},
 		"nobody has joined": {"invited", []fact{mail, unsent, func(s *situation) {
 			s.Members, s.Invited, s.InvitedByMail = s.Members[:1], make([]demes.PersonView, 1), true
+			s.offers.NeedsAuthor = true
 		}}},
 	} {
 		s := situation{ChatView: &demes.ChatView{
@@ -101,6 +110,9 @@ func describeStatus(s *demes.StatusView) string {
 	text := string(s.Cause)
 	if s.Action != "" {
 		text += " " + string(s.Action)
+	}
+	if s.CanClose {
+		text += " close"
 	}
 	if s.Warning {
 		text += "!"

@@ -3,6 +3,7 @@ import { invitedSign, mailedSign } from '../mailbox/signs'
 import { useStore } from '../state/context'
 import { isOnlyHere, usesMailbox } from '../state/mailbox'
 import type { Delivery } from '../state/receipts'
+import { chatWithQueue } from '../status/closing'
 import { Icon, type IconName } from '../ui/Icon'
 import { detailOf, titleOf } from '../words/fromNode'
 import { t } from '../words/words'
@@ -29,12 +30,13 @@ type Mail = string | false | null
 
 export function useMail(message: Message | undefined): Mail {
   return useStore((state) => {
-    const chat = state.rooms[message?.chat ?? '']?.chat
-    if (message === undefined || chat === undefined) return null
+    const room = state.rooms[message?.chat ?? '']
+    if (message === undefined || room === undefined) return null
+    const { chat } = room
     const hasLeft = message.mailed === true || !isOnlyHere(chat, message)
-    if (chat.status?.cause === 'invited') return hasLeft ? invitedSign(chat) : null
+    if (chat.status?.cause === 'invited') return hasLeft ? invitedSign(chatWithQueue(room)) : null
     if (!isOnlyHere(chat, message)) return null
-    if (message.mailed === true) return mailedSign(chat)
+    if (message.mailed === true) return mailedSign(chatWithQueue(room)) || t('Sent')
     return usesMailbox(state, chat) ? false : null
   })
 }

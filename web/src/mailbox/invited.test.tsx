@@ -4,6 +4,7 @@ import type { Chat, Message } from '../api/types'
 import { MessageState } from '../chat/MessageState'
 import { ChatListItem } from '../shell/ChatListItem'
 import { sentenceOf } from '../status/sentence'
+import { StatusLine } from '../status/StatusLine'
 import { after, chat, member, message, roomOf, settled } from '../testing/samples'
 import { withApi } from '../testing/withApi'
 
@@ -15,7 +16,7 @@ const COME_BACK = 'Waiting for di to open DeMes. You can close it now, but have 
 /** A private chat with a server, to which di is invited. */
 const inviting = (comeBack: boolean, more: Partial<Chat> = {}) => chat({
   members: [member('alice'), member('box', { keeper: true, held: 1 })], untitled: true, mailbox: true, own_mailbox: true,
-  invited: [{ account: 'acc-di', name: 'di' }], invited_by_mail: true, status: { cause: 'invited', come_back: comeBack }, ...more,
+  invited: [{ account: 'acc-di', name: 'di' }], invited_by_mail: true, status: { cause: 'invited', come_back: comeBack, can_close: !comeBack }, ...more,
 })
 
 it.each<[boolean, Partial<Chat>, string]>([
@@ -41,4 +42,17 @@ it.each<[string, Message, string]>([
 it.each([true, false])('lists the chat as not sent only if the user has to come back (%s)', (comeBack) => {
   const { container } = withApi({}, <ChatListItem room={roomOf(after(inviting(comeBack)))} selected={false} />, [inviting(comeBack)])
   expect(container.textContent.includes('Not sent')).toBe(comeBack)
+})
+
+const photo = { key: 'k', text: '', files: 1, at: '2026-01-01T00:00:00Z', sending: true }
+const problem = { code: 'bad-input', title: 'Not sent', detail: '' }
+
+it.each([
+  [false, [], CLOSE],
+  [false, [photo], 'Not sent yet. Keep DeMes open.'],
+  [true, [photo], 'Not sent yet. Keep DeMes open.'],
+  [false, [{ ...photo, problem }], 'Waiting for di to open DeMes.'],
+])('lets the user go only if the page’s queue is empty (%#)', (comeBack, outbox, line) => {
+  withApi({}, <StatusLine room={{ ...roomOf(after(inviting(comeBack))), outbox }} names={new Map()} />, [inviting(comeBack)])
+  expect(screen.getByRole('status').textContent).toBe(line)
 })

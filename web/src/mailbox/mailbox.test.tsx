@@ -85,13 +85,13 @@ describe('the signs', () => {
   const here = { ...settled('alice', 1, 1), held_by: 1, members: 2, only_here: true }
   const [CLOSE, KEEP] = ['Waiting for bob. You can close DeMes.', 'Not sent yet. Keep DeMes open.']
   const MAILED = `Sent to the mailbox. ${CLOSE}`
-  const status = { cause: 'mailed' } as const // the messages may be ahead of it
+  const status = { cause: 'mailed', can_close: true } as const // the messages may be ahead of it
 
   it.each<[string, Message[], number, string, string]>([
     ['no relay has it', [here], 0, KEEP, KEEP],
     ['a relay has it', [{ ...here, mailed: true }], 0, CLOSE, MAILED],
     ['a relay has it before it is settled', [message('alice', 1, { mailed: true, held_by: 1 })], 0, CLOSE, MAILED],
-    ['a later one has reached no relay', [{ ...here, mailed: true }, message('alice', 2, { state: 'pending' })], 0, CLOSE, KEEP],
+    ['a later one has reached no relay', [{ ...here, mailed: true }, message('alice', 2, { state: 'pending' })], 0, 'Waiting for bob.', KEEP],
     ['a member has said that it is there', [{ ...here, mailed: true }], 1, 'Delivered', ''],
   ])('are true when %s', async (_, messages, held, tick, line) => {
     const signs = (room: ReturnType<typeof roomOf>) => (
@@ -108,7 +108,7 @@ describe('the signs', () => {
     [[], 'It may reach bob only when you are online together.'],
     [[member('cy', { online: false })], 'Waiting for cy. You can close DeMes. It may reach bob only when you are online together.'],
   ])('promise nothing for who is not known to read the mailbox (%#)', (more, sign) => {
-    expect(mailedSign(chat({ members: [alice, { ...bob, no_mailbox: true }, ...more] }))).toBe(sign)
+    expect(mailedSign(chat({ status, members: [alice, { ...bob, no_mailbox: true }, ...more] }))).toBe(sign)
   })
 
   it.each([
@@ -124,7 +124,7 @@ describe('the signs', () => {
     ['cy', 'Waiting for bob. You can close DeMes.'],
     ['alice', 'What you write may reach nobody.'],
   ])('promise nothing across the removal of %s', (name, sign) => {
-    expect(mailedSign(chat({ members: [alice, bob, member('cy')], removing: [{ account: `acc-${name}`, name }] }))).toBe(sign)
+    expect(mailedSign(chat({ status, members: [alice, bob, member('cy')], removing: [{ account: `acc-${name}`, name }] }))).toBe(sign)
   })
 
   it('do not let the user go while the browser persists a message', async () => {

@@ -1,7 +1,8 @@
-/** What the page says of messages and joins that go by a mailbox. "You can close DeMes" needs a relay's word. */
+/** What the page says of messages and joins that go by a mailbox. "You can close DeMes" needs the node's word. */
 import type { Chat, Join } from '../api/types'
 import { isBeingRemoved, people, type Person } from '../state/people'
 import { unreachableDevices } from '../state/unreachable'
+import { withClosing } from '../status/closing'
 import { harmlessLine } from '../text/harmless'
 import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
@@ -20,11 +21,11 @@ export function mailedSign(chat: Chat, names: ReadonlyMap<string, string> = new 
   if (chat.behind === 'known') return t('Sent. The others may be able to read it only after your next visit.')
   const removed = new Set(chat.removing?.map(({ account }) => account))
   const others = people(chat, chat.me).filter((person) => !person.you && !removed.has(person.account))
-  if (others.length === 0 && removed.size > 0) return t('You can close DeMes.')
+  if (others.length === 0 && removed.size > 0) return withClosing(chat, '')
   const readers = [...others.filter(reads).map((person) => person.primary), ...(chat.invited ?? [])].map((person) => displayName(names, person))
   const rest = others.filter((person) => !reads(person)).map((person) => displayName(names, person.primary))
   const isSilent = readers.length > 0 && readers.length <= MOST_NAMES && areAllLongAway(chat)
-  const waiting = isSilent ? t('Nothing has come from {who} for weeks. This is kept for them. You can close DeMes.', { who: formatList(readers) }) : waitingFor(readers)
+  const waiting = withClosing(chat, isSilent ? t('Nothing has come from {who} for weeks. This is kept for them.', { who: formatList(readers) }) : waitingFor(readers))
   if (rest.length === 0) return waiting
   const doubt = doubtAbout(chat, rest)
   return readers.length === 0 ? doubt : `${waiting} ${doubt}`
@@ -48,9 +49,9 @@ function doubtAbout(chat: Chat, names: string[]): string {
 }
 
 function waitingFor(readers: string[]): string {
-  if (readers.length === 0) return t('Waiting for your other devices. You can close DeMes.')
-  if (readers.length > MOST_NAMES) return t('Waiting for the others. You can close DeMes.')
-  return t('Waiting for {who}. You can close DeMes.', { who: formatList(readers) })
+  if (readers.length === 0) return t('Waiting for your other devices.')
+  if (readers.length > MOST_NAMES) return t('Waiting for the others.')
+  return t('Waiting for {who}.', { who: formatList(readers) })
 }
 
 /** The sign of a join whose request a relay has taken; null for any other. */
@@ -61,9 +62,10 @@ export function mailedJoinSign({ mailed, state, problem }: Join): string | null 
 }
 
 /** The sign of a chat whose status is `invited`: the user's messages get no further until the invited open DeMes. */
-export function invitedSign({ invited = [], status, woken }: Chat, names: ReadonlyMap<string, string> = new Map()): string {
+export function invitedSign(chat: Chat, names: ReadonlyMap<string, string> = new Map()): string {
+  const { invited = [], status, woken } = chat
   const waiting = t('Waiting for {who} to open DeMes.', { who: formatList(invited.map((person) => displayName(names, person))) })
-  if (status?.come_back !== true) return `${waiting} ${t('You can close DeMes.')}`
+  if (status?.come_back !== true) return withClosing(chat, waiting)
   const sign = `${waiting} ${t('You can close it now, but have to open it again after that.')}`
   return woken === 'server' ? `${sign} ${t('A notification will tell you when.')}` : sign
 }

@@ -62,7 +62,7 @@ it('promises nothing for what is written while behind', () => {
 
 it('mentions a long absence only if nobody else reads', () => {
   const members = [member('alice'), member('bob', { no_mailbox: true, long_away: true })]
-  expect(mailedSign(apart({ members }))).toMatch(/^Nothing has come from .* You can close DeMes\.$/)
+  expect(mailedSign(apart({ members, status: { cause: 'mailed', can_close: true } }))).toMatch(/^Nothing has come from .* You can close DeMes\.$/)
   expect(mailedSign(apart({ members: [...members, member('carol')] }))).toMatch(/^Waiting for/)
 })
 

@@ -2,7 +2,6 @@ import { useState } from 'react'
 import { useCalls } from '../calls/useCalls'
 import { ContinueLink } from '../chat/ContinueLink'
 import { WithoutOnlyVoter } from '../details/MissingDevices'
-import { undelivered } from '../state/mailbox'
 import { useIsConnected } from '../state/presence'
 import type { Room } from '../state/state'
 import { missingIn } from '../state/waiting'
@@ -10,6 +9,7 @@ import { Icon } from '../ui/Icon'
 import { laterDialog } from '../ui/later'
 import { useLasting } from '../ui/useLasting'
 import { t } from '../words/words'
+import { chatWithQueue, isAheadOfStatus, letsGo } from './closing'
 import { sentenceOf, type Status } from './sentence'
 
 const DeliveryDialog = laterDialog(async () => (await import('../details/Delivery')).DeliveryDialog)
@@ -19,15 +19,7 @@ export const POSTING_MS = 5_000
 /** A chat seems to be behind for a moment while it applies its mail. */
 export const BEHIND_MS = 1_000
 
-const letsClose = (status: Status | undefined) => status?.cause === 'mailed' || status?.cause === 'stored'
-
-/** Whether the page has a message that the node's status does not cover yet. */
-function isAheadOfStatus(room: Room): boolean {
-  const isQueued = (room.persisting ?? 0) > 0 || room.outbox.some((item) => item.echo === undefined && item.problem === undefined)
-  const newest = undelivered(room).at(-1)
-  const isPosting = newest?.files?.some((file) => file.waits === 'posting') === true
-  return isQueued || isPosting || (newest !== undefined && newest.mailed !== true)
-}
+const SENT = new Set<Status['cause']>(['mailed', 'stored', 'partly_delivered'])
 
 function useShownStatus(room: Room): Status | undefined {
   const { status } = room.chat
@@ -37,21 +29,21 @@ function useShownStatus(room: Room): Status | undefined {
   const staysBehind = useLasting(status?.cause === 'behind', BEHIND_MS)
   if (!isConnected) return undefined
   if (status?.cause === 'partly_posted' || status?.cause === 'behind') return isSlow || staysBehind ? status : undefined
-  if (!letsClose(status)) return status
+  if (!letsGo(room.chat)) return status
   if (isInCall) return undefined // closing would end it
   return isAheadOfStatus(room) ? { cause: 'posting' } : status
 }
 
 /** The one line about delivery below a chat's messages, with at most one action. */
 export function StatusLine({ room, names }: { room: Room; names: Map<string, string> }) {
-  const { chat } = room
+  const chat = chatWithQueue(room)
   const status = useShownStatus(room)
   const [isChoosing, setChoosing] = useState(false)
   const about = { chat, names, me: chat.me }
   return (
     <div className={status?.warning === true ? 'status-line banner-warn' : 'status-line'}>
       <div role="status">
-        {status !== undefined && <p><Icon name={letsClose(status) || status.cause === 'partly_delivered' ? 'check' : 'clock'} /><span>{sentenceOf(status.cause, chat, names)}</span></p>}
+        {status !== undefined && <p><Icon name={SENT.has(status.cause) ? 'check' : 'clock'} /><span>{sentenceOf(status.cause, chat, names)}</span></p>}
       </div>
       {status?.action === 'delivery' && (
         <button type="button" className="continue-link" aria-haspopup="dialog" onClick={() => setChoosing(true)}>{t('Change delivery…')}</button>

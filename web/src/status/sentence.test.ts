@@ -11,7 +11,7 @@ it.each<[Status['cause'], Partial<Chat>, string]>([
   ['unsent', {}, 'online together with bob or cy.'],
   ['unsent', { members: [...members, away('box', { keeper: true })] }, 'the server can’t be reached'],
   ['unsent', { status: { cause: 'unsent', expires: true } }, 'If it disappears before that, nobody gets it.'],
-  ['mailed', { own_mailbox: true }, 'Sent to the server. Waiting for bob and cy. You can close DeMes.'],
+  ['mailed', { own_mailbox: true, status: { cause: 'mailed', can_close: true } }, 'Sent to the server. Waiting for bob and cy. You can close DeMes.'],
   ['files_tomorrow', {}, 'A file goes out tomorrow'],
   ['awaits_member', {}, 'when another member has opened DeMes'],
   ['change', { joining: di }, 'di is joining. Waiting for bob and cy. The change of members takes effect when one of them is back.'],
@@ -28,6 +28,6 @@ it.each<[Status['cause'], Partial<Chat>, string]>([
 })
 
 it('waits for the other person of a private chat by name', () => {
-  const pair = chat({ untitled: true, members: [member('alice'), member('bob')] })
+  const pair = chat({ untitled: true, status: { cause: 'stored', can_close: true }, members: [member('alice'), member('bob')] })
   expect(sentenceOf('stored', pair, new Map())).toBe('Sent to the server. Waiting for bob. You can close DeMes.')
 })

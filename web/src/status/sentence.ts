@@ -8,6 +8,7 @@ import { aboutMembers, aboutPeople, absences, missingIn } from '../state/waiting
 import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
 import { t } from '../words/words'
+import { withClosing } from './closing'
 
 export type Status = NonNullable<Chat['status']>
 type Names = ReadonlyMap<string, string>
@@ -24,7 +25,7 @@ function unsentSentence(chat: Chat, names: Names): string {
 
 function storedSign(chat: Chat, names: Names): string {
   const partner = partnerOf(chat)
-  return partner === undefined ? t('Waiting for the others. You can close DeMes.') : t('Waiting for {who}. You can close DeMes.', { who: displayName(names, partner) })
+  return withClosing(chat, partner === undefined ? t('Waiting for the others.') : t('Waiting for {who}.', { who: displayName(names, partner) }))
 }
 
 function updateSentence(chat: Chat, names: Names): string {
