@@ -11,6 +11,9 @@ type hostWatch struct {
 	since   int64 // Mono ms; 0: it is not waiting
 	slow    bool  // it has waited for AttemptTimeout
 	failing bool  // it has waited for HostFailureTimeout
+
+	movedAt   int64 // Mono ms of the last commit that it has seen
+	isExcused bool  // this wait has begun anew after a standstill of the log
 }
 
 // hostProgress identifies what this device is waiting for. It changes whenever the host makes progress.
@@ -54,8 +57,20 @@ func (r *Recovery) watchHost() {
 	} else if now != old {
 		r.hostWatch = hostWatch{awaited: now, since: r.facts.Now().Mono}
 	}
+	r.excuseStandstill()
 	r.hostWatch.slow = r.elapsed(r.hostWatch.since, AttemptTimeout)
 	r.hostWatch.failing = r.elapsed(r.hostWatch.since, HostFailureTimeout)
+}
+
+// excuseStandstill begins a wait for keys anew when the log moves after a standstill: voters may have held it up, and
+// no host can supply keys meanwhile. It does so only once, or a host could withhold keys for ever by settling rarely.
+func (r *Recovery) excuseStandstill() {
+	w, movedAt := &r.hostWatch, r.facts.Log().LastCommitAt()
+	hasStoodStill := movedAt-max(w.movedAt, w.since) >= AttemptTimeout
+	if hasStoodStill && w.awaited.seq == 0 && !w.isExcused {
+		w.since, w.isExcused = movedAt, true
+	}
+	w.movedAt = movedAt
 }
 
 // IsHostFailing reports whether this device has waited HostFailureTimeout for the Raft leader to supply MLS keys

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/recovery"
@@ -16,9 +17,13 @@ import (
 // member returns the device of a member, and its part.
 func member(s *ledgertest.Script, who *ledgertest.Author) (*sessiontest.Device, *recovery.Recovery) {
 	d := sessiontest.As(s, who)
-	own, k := d.NewOutbox(), d.Keys()
+	return d, recoveryOf(d, d.Keys())
+}
+
+func recoveryOf(d *sessiontest.Device, k *keys.Keys) *recovery.Recovery {
+	own := d.NewOutbox()
 	anyLine := func(uint64) bool { return true }
-	return d, recovery.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Status, d.Session.Turn, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, own, k), own, k, d.NewVoting(), rollback.NewGate(d.Facts, d.Roster, d.Peers, nil), anyLine)
+	return recovery.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Status, d.Session.Turn, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, own, k), own, k, d.NewVoting(), rollback.NewGate(d.Facts, d.Roster, d.Peers, nil), anyLine)
 }
 
 func TestSidesAreOrderedByFollowersPeopleAndLine(t *testing.T) {
@@ -82,6 +87,34 @@ func TestWatchdogGivesUpAHostThatSettlesNothing(t *testing.T) {
 	r.Review()
 	if err := r.Continue([]demes.DeviceID{s.A[0].ID}); err != nil || !d.Moving() {
 		t.Errorf("the user cannot continue without the host: %v", err)
+	}
+}
+
+func TestAStandstillOfTheLogIsExcusedOnceWhileADeviceWaitsForKeys(t *testing.T) {
+	s := sessiontest.Chat(t, 3)
+	d := sessiontest.As(s, s.A[1])
+	r := recoveryOf(d, d.NewKeys())
+	d.Follow(s.A[0])
+	r.Review()
+	settleAfter := func(ms int64) {
+		d.Wait(ms)
+		r.Review()
+		s.SendMessage(s.A[2], "at last", "")
+		d.CatchUp()
+		r.Review()
+	}
+
+	settleAfter(recovery.HostFailureTimeout + 1_000)
+	if offered := r.CouldContinue(); offered != nil {
+		t.Fatalf("the log has only just moved again, and the user is offered to go on without %v", offered)
+	}
+	settleAfter(recovery.HostFailureTimeout - 1)
+	if r.IsHostFailing() {
+		t.Fatal("the host was given up early")
+	}
+	settleAfter(1)
+	if !r.IsHostFailing() {
+		t.Error("a host that settles rarely withholds the keys for ever")
 	}
 }
 
