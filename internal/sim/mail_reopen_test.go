@@ -61,3 +61,37 @@ func TestReopeningHidesTheBacklogFromARemovedMember(t *testing.T) {
 	allGo(t, p.World)
 	p.awaitReopened(members)
 }
+
+// A device that restarts while the mailbox is off signs nothing before it has met a member. If nobody else uses the
+// mailbox, no letter can stand in for that, so the device must not count the mailbox as on.
+func TestAMailboxThatIsChosenAloneAfterARestartWaitsForALink(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, 1)
+	w, r := withMailbox(t, 1, 2, lan.Planted)
+	founder, other := w.Nodes[0], w.Nodes[1]
+	w.Run(60_000)
+	other.Crash()
+	w.Run(60_000)
+	founder.setRelays()
+	w.Run(60_000)
+	r.unused[other] = true
+	for range 2 { // the first visit reads what is left
+		founder.Crash()
+		w.skip(40 * day)
+		startAll(t, []*Node{founder})
+		w.Run(60_000)
+	}
+	if founder.chat.Facts().Checked() {
+		t.Fatal("the mailbox still vouches for the founder")
+	}
+	founder.setRelays(otherRelay)
+	w.Run(60_000)
+	if mailbox := founder.chat.Mailbox(); len(mailbox.Relays()) > 0 || mailbox.AwaitsMember() {
+		t.Fatal("it counts the mailbox as on, and waits there for an answer that nobody will post")
+	}
+
+	startAll(t, []*Node{other})
+	w.Run(60_000)
+	if !founder.chat.Mailbox().IsOn() || w.Err() != nil {
+		t.Errorf("the mailbox is not on although the members have met: %v", w.Err())
+	}
+}
