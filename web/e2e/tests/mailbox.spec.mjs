@@ -60,7 +60,7 @@ test('mailbox', async ({ browser, nodes, watch, step }) => {
     await page.getByText('You will join when alice next opens DeMes.').waitFor()
   })
 
-  step('mailbox: she lets him in, and can close DeMes once the relay has her photo')
+  step('mailbox: she lets him in, and is not told to close DeMes while a file is too large for the relay')
   await visit('alice', async (page, alice) => {
     await until('bob is a member', async () => (await alice.call('GET', '/chats')).chats[0].members.length === 2).catch(async (error) => {
       throw new Error(`${error.message}\n${await describeMailbox(alice)}`)
@@ -69,7 +69,7 @@ test('mailbox', async ({ browser, nodes, watch, step }) => {
     await say(page, 'Good morning')
     await page.locator('input[type=file]').setInputFiles([{ name: 'lake.jpg', mimeType: 'image/jpeg', buffer: await photo(page) }, paper('ticket.pdf', 4_000), paper('atlas.pdf', 2 * 1024 ** 2 + 1)])
     await say(page, 'Look at the lake')
-    await page.getByRole('status').getByText('Waiting for bob. You can close DeMes.').waitFor()
+    await page.getByRole('status').getByText(/^Sent to the mailbox\. Waiting for .?bob.?\.$/u).waitFor() // the atlas is only here
     assert.equal(await log(page).getByRole('button', { name: /^Delivered/ }).count(), 0)
   })
 
