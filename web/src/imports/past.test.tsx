@@ -96,7 +96,7 @@ it('names the number of messages before they are erased, handed over, or shared 
   const { message: _, ...unshared } = one
   drawn.draw(<PastActions chat={group} past={unshared} />)
   fireEvent.click(screen.getByRole('button', { name: 'Share' }))
-  expect((await screen.findByRole('alert')).textContent).toMatch(/\(1,000\) then disappear after .*, also for you/u)
+  expect((await screen.findByRole('alert')).textContent).toMatch(/For the others, .*\(1,000\) disappear after .*You keep yours/u)
   expect(screen.getByText('People who join later get it only if they see earlier messages.')).toBeTruthy()
 })
 

@@ -60,7 +60,7 @@ it.each([
 })
 
 it.each([['lost', false], ['new', true]])('warns of losing the mailbox only without a replacement: the %s server', async (name, warns) => {
-  const keepers = ['lost', 'new'].map((one) => member(one, { keeper: true, server: SERVER, online: one === 'new' }))
+  const keepers = [member('lost', { keeper: true, replaced_by: 'dev-new', online: false }), member('new', { keeper: true, server: SERVER, online: true })]
   const shown = chat({ members: [alice, ...keepers] })
   await show(<Keepers chat={shown} names={new Map(keepers.map((keeper) => [keeper.device, keeper.name]))} me={shown.me} />, [shown])
   await act(async () => void fireEvent.click(screen.getByRole('button', { name: new RegExp(`Remove.*${name}`, 'iu') })))
