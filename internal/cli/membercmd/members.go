@@ -339,11 +339,11 @@ func cancelInvitation(ctx context.Context, t *task.Task, who demes.MemberView) e
 
 // removeKeeper removes a keeper. It warns first if the chat would lose its mailbox.
 func removeKeeper(ctx context.Context, t *task.Task, keeper demes.MemberView) error {
-	if hasOnlyMailbox(t.Chat, keeper) && !t.JSON {
+	if keeper.Server != nil && keeper.Server.InUse && !t.JSON {
 		t.Warn("This chat's mailbox is there. Without another one, this cuts off members who use a browser",
 			"Unless a new server takes its name, also run: "+wording.LeaveServer(t.Chat, keeper.Server.Origin))
 	}
-	if keeper.Server != nil && !isReplaced(t.Chat, keeper) && !t.JSON {
+	if keeper.Server != nil && !t.JSON {
 		if err := warnOfDependents(ctx, t); err != nil {
 			return err
 		}
@@ -368,17 +368,4 @@ func warnOfDependents(ctx context.Context, t *task.Task) error {
 			"So may chats of other members. To prevent that, first run in each: demes chat server add")
 	}
 	return err
-}
-
-// hasOnlyMailbox reports whether the chat's mailbox is at a keeper that has no replacement.
-func hasOnlyMailbox(chat demes.ChatView, keeper demes.MemberView) bool {
-	return keeper.Server != nil && keeper.Server.InUse && !isReplaced(chat, keeper)
-}
-
-// isReplaced reports whether another keeper is online at a server's origin.
-func isReplaced(chat demes.ChatView, server demes.MemberView) bool {
-	return slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool {
-		hasSameOrigin := m.Server != nil && m.Server.Origin == server.Server.Origin
-		return hasSameOrigin && m.Online && m.Device != server.Device
-	})
 }
