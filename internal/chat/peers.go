@@ -47,7 +47,7 @@ func (l *Links) GreetAgain(now demes.Now) {
 	l.owner.SetNow(now)
 	for _, d := range l.peers.ConnectedPeers() {
 		l.replication.Connected(d)
-		l.peers.SendHave(d, true)
+		l.peers.SendHaveNow(d)
 	}
 	l.replication.RetryNow()
 }

@@ -166,7 +166,7 @@ func (r *runner) retryStore() bool {
 		return false
 	}
 	r.unstored = unstored{}
-	r.chat.Links().GreetAgain(r.now())
+	r.owesGreeting = true
 	r.feed.SetProblem(nil)
 	r.log.Info("a chat can be stored again", "chat", r.id.Short())
 	r.feed.ShowMembers(r.chat)
@@ -176,7 +176,7 @@ func (r *runner) retryStore() bool {
 // stall answers the callers that are waiting on the chat while the store cannot be written. Reads succeed, and
 // changes fail with the given error.
 func (r *runner) stall(why *demes.Error) {
-	// Only local operations need an answer: retryStore asks the peers for what their dropped frames had.
+	// Only local operations need an answer: after the retry, the peers are asked for what their dropped frames had.
 	for _, op := range r.operations {
 		if op.do != nil && op.err == nil {
 			op.err = why
