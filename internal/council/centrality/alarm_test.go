@@ -75,3 +75,20 @@ func TestABusyComputerIsNoChange(t *testing.T) {
 		t.Errorf("reports at %v, and %d quick probes; want none, and at most 3", told, quick)
 	}
 }
+
+func TestAChangeIsConfirmedAlthoughTheChatGoesQuiet(t *testing.T) {
+	const changesAt, quietAt = 56_000, 60_000
+	rttMs := func(now int64, _ bool) float64 {
+		if now < changesAt {
+			return 20
+		}
+		return 90
+	}
+	var m centrality.Meter
+	for now := int64(0); now < quietAt; now += 150 {
+		m.Probe(now, rttMs(now, false), false)
+	}
+	if told, _ := rarely(&m, quietAt, 2*quietAt, rttMs); len(told) == 0 || told[0] > changesAt+centrality.MarkedAfterMs+2_000 {
+		t.Errorf("reports at %v, want one soon after the change at %d", told, changesAt)
+	}
+}

@@ -61,7 +61,10 @@ func (m *Meter) Surveying() bool { return m.survey && !m.isSurveyed() }
 
 // WantsFastProbes reports whether the caller should send latency probes at the fast rate given by SurveyInterval.
 // Fast probes are needed after the measurement was restarted, and to confirm an unusual round-trip time.
-func (m *Meter) WantsFastProbes() bool { return m.Surveying() || m.alarm.since.isSet }
+func (m *Meter) WantsFastProbes() bool {
+	isConfirming := m.watch.changePending() && !m.alarm.rare // or the chat could go quiet just before the last probe
+	return m.Surveying() || m.alarm.since.isSet || isConfirming
+}
 
 func (m *Meter) isSurveyed() bool { return m.fresh >= surveyProbes && !m.surveyAt.isSet }
 
