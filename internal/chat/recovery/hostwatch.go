@@ -12,8 +12,8 @@ type hostWatch struct {
 	slow    bool  // it has waited for AttemptTimeout
 	failing bool  // it has waited for HostFailureTimeout
 
-	movedAt   int64 // Mono ms of the last commit that it has seen
-	isExcused bool  // this wait has begun anew after a standstill of the log
+	movedAt int64 // Mono ms of the last commit that it has seen
+	isFinal bool  // no standstill excuses this wait: one has already, or it began with an event that still waits
 }
 
 // hostProgress identifies what this device is waiting for. It changes whenever the host makes progress.
@@ -30,7 +30,10 @@ func (r *Recovery) watchHost() {
 	host, known := r.hosts.CurrentHost()
 	now, own := hostProgress{host: host}, r.facts.Pending().Logs[r.facts.Self()]
 	hasOtherHost := known && host != r.facts.Self()
+	isBlocked := len(own) > 0 && !r.facts.Pending().DependenciesHeld(r.facts.State(), own[0].After)
 	switch {
+	case known && isBlocked && !hasOtherHost: // a host, too, must sign such an event again
+		now.seq = own[0].ID.Seq
 	case !hasOtherHost || !r.keys.NeedsKeys() && len(own) == 0:
 		r.hostWatch = hostWatch{}
 		return
@@ -54,12 +57,13 @@ func (r *Recovery) watchHost() {
 	sameEventWaits := old.host == host && len(own) > 0 && old.seq == own[0].ID.Seq
 	if now.seq == 0 && sameEventWaits {
 		r.hostWatch.awaited = now // its event still waits, and now it lacks keys too
+		r.hostWatch.isFinal = true
 	} else if now != old {
 		r.hostWatch = hostWatch{awaited: now, since: r.facts.Now().Mono}
 	}
 	r.excuseStandstill()
 	r.hostWatch.slow = r.elapsed(r.hostWatch.since, AttemptTimeout)
-	r.hostWatch.failing = r.elapsed(r.hostWatch.since, HostFailureTimeout)
+	r.hostWatch.failing = hasOtherHost && r.elapsed(r.hostWatch.since, HostFailureTimeout)
 }
 
 // excuseStandstill begins a wait for keys anew when the log moves after a standstill: voters may have held it up, and
@@ -67,8 +71,8 @@ func (r *Recovery) watchHost() {
 func (r *Recovery) excuseStandstill() {
 	w, movedAt := &r.hostWatch, r.facts.Log().LastCommitAt()
 	hasStoodStill := movedAt-max(w.movedAt, w.since) >= AttemptTimeout
-	if hasStoodStill && w.awaited.seq == 0 && !w.isExcused {
-		w.since, w.isExcused = movedAt, true
+	if hasStoodStill && w.awaited.seq == 0 && !w.isFinal {
+		w.since, w.isFinal = movedAt, true
 	}
 	w.movedAt = movedAt
 }
