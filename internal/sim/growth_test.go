@@ -37,11 +37,7 @@ func largeChat(t testing.TB, members int, net Net) *World {
 		w.Run(600)
 		keepKeys(w)
 		for _, n := range w.Nodes { // the old keys of a thousand devices do not fit into one machine
-			n.input(func() {
-				for keys := n.chat.At(n.clock()).Keys(); keys.PruneAt() != 0; keys.SchedulePrune() {
-					keys.DeleteOldestPast()
-				}
-			})
+			n.losePastKeys()
 		}
 	}
 	w.Run(70_000) // a member who has just fetched the log is served by the host itself

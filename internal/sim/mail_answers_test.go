@@ -9,7 +9,8 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// awaited is a chat whose reader has asked for a text that a returner wrote with old keys, and has gone.
+// awaited is a chat whose reader has asked for a text that a returner wrote with keys that it has deleted.
+// The reader has gone since.
 type awaited struct {
 	*parted
 	author, reader *Node
@@ -29,12 +30,25 @@ func awaitedTextIn(p *parted) *awaited {
 		a.text = demes.EventID{Device: a.author.ID, Seq: a.author.chat.Outbox().LastOwn()}
 	})
 	before := len(p.relay.letters)
-	p.visit(a.reader)
+	startAll(p.t, []*Node{a.reader})
+	a.reader.losePastKeys()
+	p.Run(10_000)
+	a.reader.Crash()
+	p.skip(hour)
 	a.key = a.requestSince(before)
 	if a.key == nil {
 		p.t.Fatalf("the reader has not asked: %v\n%s", p.Err(), p.Describe())
 	}
 	return a
+}
+
+// losePastKeys deletes the keys of all ended epochs, as their limits of age and number do.
+func (n *Node) losePastKeys() {
+	n.input(func() {
+		for keys := n.chat.At(n.clock()).Keys(); keys.PruneAt() != 0; keys.SchedulePrune() {
+			keys.DeleteOldestPast()
+		}
+	})
 }
 
 func (a *awaited) requestSince(letter int) (key []byte) {

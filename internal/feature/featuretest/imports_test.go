@@ -193,10 +193,10 @@ func TestImportsGoWithTheirChatOrTheirMessage(t *testing.T) {
 		w.has(w.bo, 1, 0)
 		time.Sleep(time.Minute)
 		w.has(w.bo, 0, 0)
-		w.has(w.ann, 0, 0)
+		w.has(w.ann, 1, 1) // the importer keeps her copy
 		w.imports(w.ann, export("unshared"), demes.NewImport{})
 		time.Sleep(time.Minute)
-		w.has(w.ann, 1, 1)
+		w.has(w.ann, 2, 2)
 		w.must(w.ann.ClearHistory(ctx, w.chat))
 		w.has(w.ann, 0, 0)
 

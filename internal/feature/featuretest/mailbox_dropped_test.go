@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -15,6 +16,10 @@ import (
 // When it returns, a month has passed, their payloads are dropped, and the host is offline.
 func (w *mailWorld) dropsManyPayloads(host *nodetest.Person, lasting string) {
 	host.Start()
+	link, _, err := host.InviteKeeper(ctx, w.chat)
+	w.must(err)
+	keeper := w.Add("Box", func(c *node.Config) { c.Keeper = true }) // a timer begins when another device has the message
+	keeper.Enter(link)
 	time.Sleep(20 * time.Minute) // it renews its keys now, so that all messages are of one epoch
 	w.must(host.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(3600))}))
 	var last demes.EventID
@@ -23,6 +28,8 @@ func (w *mailWorld) dropsManyPayloads(host *nodetest.Person, lasting string) {
 	}
 	w.must(host.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(0))}))
 	w.Settle(w.chat, host.Say(w.chat, lasting), host)
+	time.Sleep(time.Minute)
+	keeper.Kill()
 	host.Kill()
 	time.Sleep(31 * day)
 	w.forget()
