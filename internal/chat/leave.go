@@ -97,7 +97,8 @@ func departureFor(c *Chat, visitor demes.DeviceID, card *wire.Card) []*wire.Even
 // acceptDeparture accepts the events with which a member has answered a visit, as if it had sent them in a frame.
 func acceptDeparture(c *Chat, from demes.DeviceID, events []*wire.Event) {
 	isMember := c.facts.State().IsMember(from) && !c.roster.IsRevoked(from)
-	if len(events) > 0 && isMember && !c.facts.Gone() && !c.peers.IsIncompatible(from) {
+	isHeard := isMember && !c.facts.Gone() && !c.peers.IsIncompatible(from)
+	if len(events) > 0 && isHeard {
 		_ = c.stepEvents(from, &wire.Events{Events: events}) // it has accepted the valid ones
 	}
 }

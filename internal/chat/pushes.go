@@ -140,7 +140,8 @@ func awaitedHelper(c *Chat) demes.DeviceID {
 	state, self := c.facts.State(), c.facts.Self()
 	helpers := slices.DeleteFunc(demes.SortedDevices(state.Members), func(d demes.DeviceID) bool {
 		m := state.Members[d]
-		return d == self || !m.IsBrowser() || wire.IsRequest(m.Addresses) || c.roster.IsOut(d)
+		mayHelp := m.IsBrowser() && !m.IsRequested() && !c.roster.IsOut(d)
+		return d == self || !mayHelp
 	})
 	if len(helpers) == 0 {
 		return demes.DeviceID{}

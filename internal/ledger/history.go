@@ -95,7 +95,8 @@ func (s *State) grantHistory(m *Member, invite *Invite) {
 	}
 	m.History = m.VisibleFrom < m.SinceIndex
 	// Without a message since the person was added, their device is spared fetching the log, unless it gets all of it.
-	if isNewPerson && invite != nil && invite.IsByName() && (s.Position > invite.Position || invite.GuestFrom == 1) {
+	isAddedByName := isNewPerson && invite != nil && invite.IsByName()
+	if isAddedByName && (s.Position > invite.Position || invite.GuestFrom == 1) {
 		m.VisibleFrom = min(m.VisibleFrom, invite.GuestFrom)
 	}
 	if !s.Live { // a lobby has no messages

@@ -91,7 +91,8 @@ func (cs *chats) mayBringChats(account demes.AccountID) bool {
 	return slices.ContainsFunc(cs.runners(), func(r *runner) bool {
 		in, by := r.members.Load(), cs.consent.RequestedBy(r.id)
 		isMember := in != nil && len(in.people[account]) > 0
-		return isMember && (by == nil || by.Account == account.String() || account == cs.me.Account)
+		isKnown := by == nil || by.Account == account.String() || account == cs.me.Account
+		return isMember && isKnown
 	})
 }
 

@@ -71,7 +71,7 @@ func (r *runner) syncName(now demes.Now) {
 			r.hub.Publish(demes.LiveEvent{Type: "account"})
 			r.profileChanged()
 		}
-	case me == nil || own.GetChosenMs() <= me.SinceMs && !wire.IsRequest(me.Addresses): // a prepared request can be months old
+	case me == nil || own.GetChosenMs() <= me.SinceMs && !me.IsRequested(): // a prepared request can be months old
 	case me.Name != own.GetName() || r.chat.Roster().Name(r.me.Device) != own.GetName():
 		_ = r.announceName(now, me.Addresses) // if the chat rejects it now, it is retried in the next turn
 	case there.GetChosenMs() == own.GetChosenMs():

@@ -140,7 +140,7 @@ func (o offerer) InheritedStatus(ctx context.Context, id demes.ChatID, invited d
 // hasInviteFor reports whether a chat has an open invite that is meant for a person.
 func hasInviteFor(c *chat.Chat, person demes.AccountID) bool {
 	return slices.ContainsFunc(c.Membership().Invites(), func(i membership.Invite) bool {
-		isUnnamed := i.Guest == demes.AccountID{} && !i.Keeper // as earlier releases made them for a private chat
+		isUnnamed := i.Guest == demes.AccountID{} && !i.Keeper // a stored invite of a private chat names no guest
 		return i.Guest == person || isUnnamed && c.IsUntitled()
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/node/invites"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // A guest can be admitted before its device has heard of the chat. If the inviter's device is gone before that, the
@@ -23,7 +22,7 @@ func strandedGuests(c *chat.Chat) (people []demes.AccountID) {
 		}
 	}
 	for _, m := range state.Members {
-		isRequest := m.LastSeq == 0 && wire.IsRequest(m.Addresses) && !c.Roster().IsMine(m.Device)
+		isRequest := m.LastSeq == 0 && m.IsRequested() && !c.Roster().IsMine(m.Device)
 		if isRequest && m.SinceIndex < lastLoss && !slices.Contains(people, m.Account) {
 			people = append(people, m.Account)
 		}

@@ -125,7 +125,8 @@ type foundInput struct {
 
 func foundChat(ctx context.Context, n *node.Node, in *foundInput) (*route.Answer[demes.ChatView], error) {
 	if in.Body.Notes {
-		if in.Body.Title != "" || in.Body.Lobby || len(in.Body.With) > 0 || in.Body.History != nil {
+		isForOthers := in.Body.Lobby || len(in.Body.With) > 0 || in.Body.History != nil
+		if in.Body.Title != "" || isForOthers {
 			return nil, demes.Problem(demes.CodeBadInput, "Notes to self have no title, lobby or other people", "Leave those out, or create a chat instead.")
 		}
 		chat, err := n.Notes(ctx)

@@ -82,7 +82,8 @@ var errNotSent = demes.Problem(demes.CodeWrongPhase, "This message has not been 
 // isOnlyReadableHere reports whether e is a pending content of this device that is encrypted for nobody. Its readers
 // get it only from this plaintext.
 func (c *Contents) isOnlyReadableHere(e *demes.Event) bool {
-	if e.ID.Device != c.facts.Self() || c.facts.Pending().Get(e.ID) == nil || len(e.Plain) <= 1 || c.outbox.IsClosed() {
+	isOwnPending := e.ID.Device == c.facts.Self() && c.facts.Pending().Get(e.ID) != nil
+	if !isOwnPending || len(e.Plain) <= 1 || c.outbox.IsClosed() {
 		return false
 	}
 	header, err := mls.Inspect(e.Payload)

@@ -243,7 +243,8 @@ func (vs *Voters) qualifies(d demes.DeviceID, urgent bool) bool {
 	p := vs.peers.Peer(d)
 	// A device that has lost its Raft voting state cannot vote.
 	available := vs.peers.SameLine(d) && !p.LostVote() && !p.Goodbye()
-	if !available || vs.isLeaving(d) || vs.facts.State().Members[d].IsRequested() || vs.hosts.HasLied(d) {
+	isExcluded := vs.isLeaving(d) || vs.facts.State().Members[d].IsRequested() || vs.hosts.HasLied(d)
+	if !available || isExcluded {
 		return false
 	}
 	if vs.peers.SettledBy(d)+session.CheckpointInterval < vs.facts.State().Head.Index || p.Head().Index == 0 {

@@ -81,7 +81,8 @@ func (r *Recovery) isUnlinkedOnSameSide(d demes.DeviceID, theirs *card) bool {
 // higher side may have the commit too, and once it has settled here, moving there would need the user's consent.
 func (r *Recovery) wantsDepartureOf(d demes.DeviceID) bool {
 	at, isReached := r.cards.reached[d]
-	return isReached && r.membership.IsRemovalOutstanding(d) && r.route.since == 0 && r.elapsed(at, 2*MoveDelay)
+	lacksCommit := isReached && r.membership.IsRemovalOutstanding(d)
+	return lacksCommit && r.route.since == 0 && r.elapsed(at, 2*MoveDelay)
 }
 
 // toVisit returns the devices to probe because they may be in another partition of the chat, sorted.

@@ -394,7 +394,8 @@ func (co *Courier) deliverRequests(ctx context.Context) (caughtUp bool) {
 // which should take the guests too.
 func (co *Courier) awaitsRequests(now readStatus) bool {
 	isReadable := func(s nostr.RelayState) bool { return s.State == nostr.Ready }
-	if !now.read || now.requests || co.invites == nil || !slices.ContainsFunc(co.invites.mail.States(), isReadable) {
+	lacksOnlyRequests := now.read && !now.requests && co.invites != nil
+	if !lacksOnlyRequests || !slices.ContainsFunc(co.invites.mail.States(), isReadable) {
 		co.awaitedAt = time.Time{}
 		return false
 	}

@@ -63,7 +63,7 @@ func (d *Drive) recordHeld(by source, files *wire.FilesHeld) {
 		d.retryIfNew(by, id, value)
 	}
 	for id := range d.holdingOf(by).held.rows {
-		d.noteIfDeleted(by, id, next.rows[id])
+		d.markDoneIfDeleted(by, id, next.rows[id])
 	}
 	d.holdingOf(by).held = next
 	d.markAnnounced(by)
@@ -78,7 +78,7 @@ func (d *Drive) applyHeldChanges(by source, changes *wire.ListChanges) bool {
 	for _, row := range changes.GetRows() {
 		id := wire.HashOf(row.GetFile())
 		d.retryIfNew(by, id, row.GetValue())
-		d.noteIfDeleted(by, id, row.GetValue())
+		d.markDoneIfDeleted(by, id, row.GetValue())
 		h.held.put(id, row.GetValue())
 	}
 	if !h.held.hasSum(changes) {
@@ -100,7 +100,7 @@ func (d *Drive) retryIfNew(by source, id demes.Hash, value uint64) {
 // chat for saving and wakes the watchers. d.mu must be held.
 func (d *Drive) markAnnounced(by source) {
 	for id := range d.others[by].assumed {
-		d.noteIfDeleted(by, id, d.others[by].held.rows[id])
+		d.markDoneIfDeleted(by, id, d.others[by].held.rows[id])
 	}
 	clear(d.others[by].assumed)
 	d.unsaved[by.chat] = true

@@ -132,8 +132,9 @@ func (d *Drive) filesToFetch(now time.Time) (out []*file) {
 	defer d.mu.Unlock()
 	var wanted []*file
 	for id, f := range d.files {
+		isFetching := f.round != nil || f.batched
 		switch {
-		case f.round != nil || f.batched || d.Blobs.Has(id) || d.isHidden(f):
+		case isFetching || d.Blobs.Has(id) || d.isHidden(f):
 		case d.waitsForWaking(f):
 			if !f.noRoom && f.size > d.Limits.Small { // so the next in line makes the copy
 				f.noRoom = true

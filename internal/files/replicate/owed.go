@@ -86,8 +86,8 @@ func (d *Drive) isOwed(in Chat, m Message, f *file, debt Debt) bool {
 	return hasKeeper || d.Blobs.Has(f.id) && !d.isPassedOn(in, m, f)
 }
 
-// noteIfDeleted records that a peer is done with a file, if its new list value shows that. d.mu must be held.
-func (d *Drive) noteIfDeleted(by source, id demes.Hash, value uint64) {
+// markDoneIfDeleted records that a peer is done with a file, if its new list value shows that. d.mu must be held.
+func (d *Drive) markDoneIfDeleted(by source, id demes.Hash, value uint64) {
 	if f := d.files[id]; f != nil && value != isStored && d.holds(by, id) {
 		f.markDone(by)
 	}
@@ -104,7 +104,8 @@ func (f *file) markDone(by source) {
 func (d *Drive) isLacked(in Chat, m Message, f *file, debt Debt) bool {
 	for device, peer := range in.Peers {
 		by := source{device, m.Chat}
-		if debt.isDueTo(peer) && device != m.Event.Device && !d.holds(by, f.id) && !f.doneWith[by] {
+		isReader := debt.isDueTo(peer) && device != m.Event.Device
+		if isReader && !d.holds(by, f.id) && !f.doneWith[by] {
 			return true
 		}
 	}
@@ -119,7 +120,8 @@ func (d *Drive) isPassedOn(in Chat, m Message, f *file) bool {
 	for device, peer := range in.Peers {
 		isNext := peer.Keeper || device != m.Event.Device && bytes.Compare(device[:], d.Self[:]) < 0
 		isStaying := peer.Keeper || peer.ReadsFrom != 0
-		if (toAnybody || isNext) && isStaying && d.holds(source{device, m.Chat}, f.id) {
+		mayTakeOver := (toAnybody || isNext) && isStaying
+		if mayTakeOver && d.holds(source{device, m.Chat}, f.id) {
 			return true
 		}
 	}
@@ -174,10 +176,13 @@ func (d *Drive) SoleCopies(chat demes.ChatID) (all []Reference) {
 	for id, f := range d.files {
 		event, isIn := d.messageOf(f, chat)
 		status, isListed := d.mailed[chat][id]
-		if isPosted := isListed && status.Waits == ""; !isIn || event.Device != d.Self || isPosted {
+		isPosted := isListed && status.Waits == ""
+		if !isIn || event.Device != d.Self || isPosted {
 			continue
 		}
-		if copies := d.countCopies(in, chat, id); copies.Here && copies.Members+copies.Keepers == 1 && d.isLacked(in, Message{chat, event}, f, Debt{}) {
+		copies := d.countCopies(in, chat, id)
+		isOnlyHere := copies.Here && copies.Members+copies.Keepers == 1
+		if isOnlyHere && d.isLacked(in, Message{chat, event}, f, Debt{}) {
 			all = append(all, Reference{Message{chat, event}, id})
 		}
 	}

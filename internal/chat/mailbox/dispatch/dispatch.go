@@ -185,7 +185,8 @@ func (q *Queue) needsPosting(key inventory.Key) bool {
 		return ok
 	}
 	hasNewKey := !bytes.Equal(o.Detail, leafKey[:])
-	return ok && q.now() < o.Ends && (hasNewKey || q.owed.IsDue(o))
+	isOwed := ok && q.now() < o.Ends
+	return isOwed && (hasNewKey || q.owed.IsDue(o))
 }
 
 // DueAt returns when the first queued frame has to be posted, in monotonic ms, or 0 if none has to.
