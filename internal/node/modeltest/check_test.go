@@ -368,7 +368,9 @@ func (w *world) checkGone(s, ben *snapshot) error {
 	var gone []string
 	for _, m := range w.messages {
 		wasDeleted := m.deleted.holds() && (m.sent.holds() || m.sent.synced && ben.byID[m.id].ID != "")
-		if wasDeleted || ben.byID[m.id].Deleted && !ben.byID[m.id].Discarded && s.isOwed(m) {
+		isGone := ben.byID[m.id].Deleted && !ben.byID[m.id].Discarded && s.isOwed(m)
+		keepsOwnImport := m.isImport && m.expires && m.sent.by == s.device // docs/reference.md: it expires only for the others
+		if wasDeleted || isGone && !keepsOwnImport {
 			gone = append(gone, m.words...)
 		}
 	}
