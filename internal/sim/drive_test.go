@@ -81,16 +81,16 @@ func (d *drive) ReadPart(id demes.Hash, index int) (chunks.Part, error) {
 	return d.stored[id][index], nil
 }
 
-func (d *drive) StorePart(part chunks.Part) (isStored, isEarly bool) {
+func (d *drive) StorePart(part chunks.Part) parts.Outcome {
 	id := part.List.ID(part.Size)
 	if _, isListed := d.listed()[id]; !isListed {
-		return false, true
+		return parts.Early
 	}
 	if d.stored[id] == nil {
 		d.stored[id] = make([]chunks.Part, part.List.Len())
 	}
 	d.stored[id][part.Index] = part
-	return true, false
+	return parts.Stored
 }
 
 func (d *drive) IsPeer(device demes.DeviceID) bool {

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/parts"
 	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/journal"
 )
 
 // SmallFile is a file of a chat that fits into letters.
@@ -26,9 +27,17 @@ func (c chatDrive) Has(id demes.Hash) bool                     { return c.Blobs.
 func (c chatDrive) HasSource(id demes.Hash) bool               { return c.Drive.HasSource(c.id, id) }
 func (c chatDrive) SetStatus(status map[demes.Hash]PostStatus) { c.SetPostStatus(c.id, status) }
 
-func (c chatDrive) StorePart(part chunks.Part) (isStored, isEarly bool) {
+func (c chatDrive) StorePart(part chunks.Part) parts.Outcome {
 	err := c.Drive.StorePart(c.id, part)
-	return err == nil, errors.Is(err, ErrNotYet)
+	switch {
+	case err == nil:
+		return parts.Stored
+	case errors.Is(err, ErrNotYet):
+		return parts.Early
+	case journal.IsStorageError(err):
+		return parts.Failed
+	}
+	return parts.Refused
 }
 
 func (c chatDrive) IsPeer(device demes.DeviceID) bool {

@@ -47,14 +47,24 @@ type Progress struct {
 	Percent int // of its bytes, which the mailbox has; 0 unless some wait to be posted
 }
 
+// Outcome says what a Drive has done with a part.
+type Outcome int
+
+// The outcomes.
+const (
+	Stored  Outcome = iota
+	Refused         // for good, as by a quota
+	Early           // it may be stored after a change of the drive, such as the arrival of its message
+	Failed          // the disk is full or failing, which can pass at any time
+)
+
 // Drive stores the files of one chat, and knows who holds them.
 type Drive interface {
 	Files() (files []File, isReady bool) // in any order
 	Has(id demes.Hash) bool
 	HeldParts(id demes.Hash) (mask uint32)
 	ReadPart(id demes.Hash, index int) (chunks.Part, error)
-	// StorePart stores a verified part. isEarly means that this may succeed later.
-	StorePart(part chunks.Part) (isStored, isEarly bool)
+	StorePart(part chunks.Part) Outcome // the part is verified
 
 	IsPeer(d demes.DeviceID) bool
 	// OfflineWithout returns the members' devices that cannot be reached, and are not known to hold any of the files.
@@ -95,7 +105,7 @@ type Planner struct {
 	origins map[demes.Hash]Origin // cached once the message is out
 
 	early   []earlyPart // oldest first
-	earlyAt timing.Mono // when the last of them came
+	earlyAt timing.Mono // when the last of them came, or failed to be stored
 	checked bool        // the relays were checked for losses since they were last unreachable
 	lastOwn timing.Wall // the highest number of this device's letters that were read until then
 

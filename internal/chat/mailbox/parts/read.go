@@ -104,9 +104,14 @@ func (m *Planner) enqueue(f earlyPart) {
 
 // tryStore passes a received part to the drive. It returns false if that has to be retried.
 func (m *Planner) tryStore(f earlyPart) (done bool) {
-	isStored, isEarly := m.Drive.StorePart(f.Part)
-	if !isStored {
-		return !isEarly
+	switch m.Drive.StorePart(f.Part) {
+	case Refused:
+		return true
+	case Early:
+		return false
+	case Failed:
+		m.earlyAt = m.mono // schedules the retry, and holds back the box's position, so that a restart reads the part again
+		return false
 	}
 	r := m.edit(f.id)
 	p := r.editPart(f.Index)
@@ -120,8 +125,8 @@ func (m *Planner) tryStore(f earlyPart) (done bool) {
 	return true
 }
 
-// AwaitsMessages reports whether a part is only in memory, and its message may be about to reach the drive. A later one
-// has its file requested.
+// AwaitsMessages reports whether a part is only in memory, and may be about to be stored: the disk has just failed, or
+// its message may be about to reach the drive. A later message has its file requested.
 func (m *Planner) AwaitsMessages() bool { return len(m.early) > 0 && m.mono < m.earlyAt+receiptDelay }
 
 // FoundOwn records that the relays have a letter of this device, of either kind.
