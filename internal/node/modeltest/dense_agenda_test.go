@@ -15,6 +15,7 @@ type outing struct {
 	ending  ending
 	purpose func(*visitor) // what each of them does first; may be nil
 	trouble string         // a key of relayTroubles; empty: the relay works
+	mishap  mishap         // of the first one's device
 }
 
 // after is an outing that ends well.
@@ -87,6 +88,7 @@ func (w *denseWorld) byChance(visits int) agenda {
 			if !w.hasServer && w.oneIn(8) {
 				o.trouble = pick(w.world, drawnTroubles)
 			}
+			o.mishap = w.drawMishap(o)
 			visits -= len(o.present)
 			if !yield(o) {
 				return

@@ -17,7 +17,8 @@ const (
 // A deed is something that a member does on a running device. It does nothing if it does not apply there.
 type deed func(w *denseWorld, v *visitor)
 
-// drawnDeeds has each deed with its weight. The outcome of a risky one would be unknown after a kill in its call.
+// drawnDeeds has each deed with its weight. The outcome of a risky one would be unknown after a fault in its call, unless
+// its user repeats it.
 var drawnDeeds = []struct {
 	weight  int
 	do      deed
@@ -52,7 +53,10 @@ func (w *denseWorld) doAnything(v *visitor) {
 	}
 	for range 1 + w.IntN(2) {
 		d := drawnDeeds[pick(w.world, urn)]
-		if d.isRisky {
+		if d.isRisky && v.mishap.isFinal {
+			continue
+		}
+		if d.isRisky && !v.mishap.exists() {
 			v.disk.planKill(anywhere, 0)
 		}
 		if v.isRunning() && v.isMember() && !w.isOut(v.owner) {
@@ -90,8 +94,9 @@ func (w *denseWorld) addItem(v *visitor, it item) *item {
 func (w *denseWorld) write(v *visitor, chat demes.ChatID, size int) *item {
 	word := w.newWord()
 	w.readMarks = append(w.readMarks, readMark{by: v.owner, chat: chat, at: time.Now()})
-	m, err := v.SendMessage(ctx, chat, word+" "+base64.RawStdEncoding.EncodeToString(noise(size*3/4)), nil, "")
-	if !w.did(v, "writes "+word, err) {
+	text := word + " " + base64.RawStdEncoding.EncodeToString(noise(size*3/4))
+	m, isSent := requestFor(w, v, "writes "+word, func() (demes.MessageView, error) { return v.SendMessage(ctx, chat, text, nil, word) })
+	if !isSent {
 		return nil
 	}
 	return w.addItem(v, item{kind: kindText, chat: chat, id: m.ID, word: word})
@@ -110,8 +115,10 @@ func (w *denseWorld) sendFile(v *visitor) {
 	word, content := w.newWord(), noise(1+w.IntN(60<<10))
 	w.readMarks = append(w.readMarks, readMark{by: v.owner, chat: w.chat, at: time.Now()})
 	file := demes.NewFile{Name: "notes.bin", Type: "application/octet-stream", Caption: word}
-	m, err := v.SendFile(ctx, w.chat, file, int64(len(content)), bytes.NewReader(content), "")
-	if w.did(v, "sends the file "+word, err) {
+	m, isSent := requestFor(w, v, "sends the file "+word, func() (demes.MessageView, error) {
+		return v.SendFile(ctx, w.chat, file, int64(len(content)), bytes.NewReader(content), word)
+	})
+	if isSent {
 		w.addItem(v, item{kind: kindFile, chat: w.chat, id: m.ID, word: word, content: content})
 		w.addItem(v, item{kind: kindText, chat: w.chat, id: m.ID, word: word})
 	}
@@ -123,8 +130,8 @@ func (w *denseWorld) editText(v *visitor) {
 		if old.author != v || old.chat != w.chat {
 			continue
 		}
-		word := w.newWord()
-		if !w.did(v, "edits "+old.word+" to "+word, v.EditMessage(ctx, w.chat, w.eventID(demes.MessageView{ID: old.id}), word)) {
+		word, id := w.newWord(), w.eventID(demes.MessageView{ID: old.id})
+		if !w.request(v, "edits "+old.word+" to "+word, func() error { return v.EditMessage(ctx, w.chat, id, word) }) {
 			return
 		}
 		edit := w.addItem(v, item{kind: kindEdit, chat: w.chat, id: old.id, word: word})
@@ -148,7 +155,8 @@ func (w *denseWorld) markRead(v *visitor) {
 	mark := readMark{by: v.owner, chat: w.chat, at: time.Now()}
 	isSettled := hasWhole(m) && m.Position != nil // otherwise an unread message may yet be ordered before it
 	first := w.firstItemOf(w.chat, m.ID)
-	if w.did(v, "reads", v.MarkReadThrough(ctx, w.chat, 0, new(w.eventID(m)))) && isSettled {
+	isRead := w.request(v, "reads", func() error { return v.MarkReadThrough(ctx, w.chat, 0, new(w.eventID(m))) })
+	if isRead && isSettled {
 		mark.through = first
 	}
 	w.readMarks = append(w.readMarks, mark)
@@ -160,8 +168,10 @@ func (w *denseWorld) sendPrivately(v *visitor) {
 	if v.owner == w.ben {
 		partner = w.visitors[1].owner
 	}
-	chat, err := v.Message(ctx, "", []demes.AccountID{partner.account})
-	if !w.did(v, "opens the private chat with "+partner.name, err) {
+	chat, isOpen := requestFor(w, v, "opens the private chat with "+partner.name, func() (demes.ChatView, error) {
+		return v.Message(ctx, "", []demes.AccountID{partner.account})
+	})
+	if !isOpen {
 		return
 	}
 	if it := w.write(v, w.chatID(chat, nil), 20); it != nil {
@@ -183,8 +193,11 @@ func (w *denseWorld) giveLink(v *visitor, owner func() *person) {
 	if len(w.visitors) == maxDenseDevices {
 		return
 	}
-	link, _, err := v.Invite(ctx, w.chat, 1, 0)
-	if !w.did(v, "makes a link", err) {
+	link, isMade := requestFor(w, v, "makes a link", func() (string, error) {
+		link, _, err := v.Invite(ctx, w.chat, 1, 0)
+		return link, err
+	})
+	if !isMade {
 		return
 	}
 	guest := w.addVisitor(owner())
@@ -245,7 +258,9 @@ func (w *denseWorld) removeSomebody(v *visitor) {
 }
 
 func (w *denseWorld) remove(v, target *visitor) {
-	if w.did(v, "removes "+target.owner.name, v.RemoveMember(ctx, w.chat, target.id)) {
+	remove := func() error { return v.RemoveMember(ctx, w.chat, target.id) }
+	isRemoved := func() bool { return target.isOutIn(v.view()) }
+	if w.request(v, "removes "+target.owner.name, repeatedUnless(isRemoved, remove)) {
 		w.exits[target.owner] = exit{time.Now(), true}
 	}
 }
@@ -253,7 +268,7 @@ func (w *denseWorld) remove(v, target *visitor) {
 func (w *denseWorld) leaveGroup(v *visitor) {
 	if w.mayGo(v.owner) && w.oneIn(2) {
 		w.observe(v)
-		if w.did(v, "leaves", v.LeaveChat(ctx, w.chat)) {
+		if w.request(v, "leaves", func() error { return v.LeaveChat(ctx, w.chat) }) {
 			w.exits[v.owner] = exit{time.Now(), false}
 		}
 	}
@@ -263,7 +278,7 @@ func (w *denseWorld) startTimer(v *visitor) {
 	if !w.usesTimer || !w.isAdmin(v.owner) || !w.timerSetAt.IsZero() {
 		return
 	}
-	if w.did(v, "sets a timer", v.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(denseTimer.Seconds()))})) {
+	if w.changeSettings(v, "sets a timer", demes.SettingsChange{DisappearAfterS: new(int64(denseTimer.Seconds()))}) {
 		w.timerSetAt = time.Now()
 	}
 }

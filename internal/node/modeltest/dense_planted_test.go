@@ -31,14 +31,14 @@ func TestPlantedBugsOfDenseWorldsAreCaught(t *testing.T) {
 				seeds = chosenSeeds(t)
 			}
 			for _, seed := range seeds {
-				findings := playDenseSeed(t, seed, firstDeeds, planted.Only(c.bug))
+				findings := playDenseSeed(t, seed, denseDraws{deeds: firstDeeds}, planted.Only(c.bug))
 				if len(findings) == 0 {
 					continue
 				}
 				t.Logf("seed %d: %s", seed, findings[0])
 				ruleAndDay := strings.Join(strings.SplitAfter(findings[0], ":")[:2], "")
 				isSame := func(other string) bool { return strings.HasPrefix(other, ruleAndDay) }
-				if !slices.ContainsFunc(playDenseSeed(t, seed, firstDeeds, planted.Bugs{}), isSame) {
+				if !slices.ContainsFunc(playDenseSeed(t, seed, denseDraws{deeds: firstDeeds}, planted.Bugs{}), isSame) {
 					return
 				}
 			}

@@ -41,11 +41,19 @@ func playDense(t *testing.T, seed uint64, story func(*testing.T) *denseWorld) (f
 	return findings
 }
 
-// playDenseSeed draws and plays the world of a seed, with the first deeds of drawnDeeds.
-func playDenseSeed(t *testing.T, seed uint64, deeds int, bugs planted.Bugs) (findings []string) {
+// denseDraws says what a world draws. A kept seed stays with those that gave it its story.
+type denseDraws struct {
+	deeds   int // the first so many of drawnDeeds
+	mishaps bool
+}
+
+var allDraws = denseDraws{deeds: len(drawnDeeds), mishaps: true}
+
+// playDenseSeed draws and plays the world of a seed.
+func playDenseSeed(t *testing.T, seed uint64, draws denseDraws, bugs planted.Bugs) (findings []string) {
 	return playDense(t, seed, func(t *testing.T) *denseWorld {
 		w := drawDenseWorld(t, seed, bugs)
-		w.deeds = deeds
+		w.deeds, w.hasMishaps = draws.deeds, draws.mishaps
 		visits := denseVisits
 		if episode := []func() agenda{w.holiday, w.nap, nil, nil}[seed/2%4]; episode != nil {
 			before := w.IntN(8)
@@ -92,7 +100,7 @@ func playSeeds(t *testing.T, usual []uint64, play func(*testing.T, uint64) (find
 
 func TestDenseWorldsOweEverything(t *testing.T) {
 	playSeeds(t, []uint64{1, 12, 16}, func(t *testing.T, seed uint64) []string {
-		return playDenseSeed(t, seed, len(drawnDeeds), planted.Bugs{})
+		return playDenseSeed(t, seed, allDraws, planted.Bugs{})
 	})
 }
 
@@ -119,7 +127,9 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 		{2155285918, "a further commit outdates the enclosure of a pending message"},
 		{25359097835, "a member who has left counts as lacking the last message"},
 	} {
-		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, firstDeeds, planted.Bugs{})) })
+		t.Run(c.fault, func(t *testing.T) {
+			reportDense(t, playDenseSeed(t, c.seed, denseDraws{deeds: firstDeeds}, planted.Bugs{}))
+		})
 	}
 }
 
@@ -134,6 +144,6 @@ func TestSeedsOfDenseWorldsWithLocalDeletions(t *testing.T) {
 		{203, "the withdrawal of that request has expired unread"},
 		{212, "an author deletes the only readable copy of a message for nobody"},
 	} {
-		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, deeds, planted.Bugs{})) })
+		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, denseDraws{deeds: deeds}, planted.Bugs{})) })
 	}
 }

@@ -17,9 +17,13 @@ func (d decree) hadSettledAt(t time.Time) bool {
 	return d.marker != nil && !d.marker.settledAt.IsZero() && d.marker.settledAt.Before(t)
 }
 
+func (w *denseWorld) changeSettings(v *visitor, request string, change demes.SettingsChange) bool {
+	return w.request(v, request, func() error { return v.SetSettings(ctx, w.chat, change) })
+}
+
 // decree returns nil unless the device is Ben's first, and accepts the change.
 func (w *denseWorld) decree(v *visitor, request string, change demes.SettingsChange) *decree {
-	if v != w.visitors[0] || !w.did(v, request, v.SetSettings(ctx, w.chat, change)) {
+	if v != w.visitors[0] || !w.changeSettings(v, request, change) {
 		return nil
 	}
 	return &decree{at: time.Now(), marker: w.write(v, w.chat, 20)}

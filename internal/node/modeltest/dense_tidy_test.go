@@ -18,7 +18,7 @@ func (w *denseWorld) deleteHere(v *visitor) {
 			continue
 		}
 		id := w.eventID(demes.MessageView{ID: it.id})
-		v.deletedHere[it.id] = w.did(v, "deletes "+it.word+" here", v.DeleteHere(ctx, w.chat, id))
+		v.deletedHere[it.id] = w.request(v, "deletes "+it.word+" here", func() error { return v.DeleteHere(ctx, w.chat, id) })
 		return
 	}
 }
@@ -33,8 +33,11 @@ func (w *denseWorld) sendAndTidyUp(v *visitor) {
 
 // clearHistory also hides what a late device has yet to load.
 func (w *denseWorld) clearHistory(v *visitor) {
-	w.observe(v)
-	if !w.did(v, "clears the history", v.ClearHistory(ctx, w.chat)) {
+	clearShown := func() error {
+		w.observe(v)
+		return v.ClearHistory(ctx, w.chat)
+	}
+	if !w.request(v, "clears the history", clearShown) {
 		return
 	}
 	for _, it := range w.items {

@@ -29,6 +29,7 @@ func (w *denseWorld) goOut(o outing, act func(*visitor)) {
 		}
 		w.open(v)
 	}
+	w.beginMishap(o)
 	w.look(o)
 	for _, v := range o.present {
 		if v.isRunning() {
@@ -41,6 +42,7 @@ func (w *denseWorld) goOut(o outing, act func(*visitor)) {
 			act(v)
 		}
 	}
+	w.outlastMishap(o)
 	w.linger(o)
 	for i, v := range o.present {
 		if i > 0 && v.isRunning() {
@@ -131,12 +133,15 @@ func (w *denseWorld) awaitFirstParts() {
 func (w *denseWorld) answerPrompts(v *visitor) {
 	if v.link != "" {
 		v.openedAt = cmp.Or(v.openedAt, time.Now())
-		if _, err := v.Join(ctx, v.link, "", ""); w.did(v, "opens a link", err) {
+		if w.request(v, "opens a link", func() error { return errorOf(v.Join(ctx, v.link, "", "")) }) {
 			v.link = ""
 		}
 	}
+	if !v.isRunning() {
+		return
+	}
 	if apart := v.view().Apart; apart != nil && apart.Step == demes.ApartConfirm {
-		w.did(v, "joins the others", v.JoinThem(ctx, w.chat))
+		w.request(v, "joins the others", func() error { return v.JoinThem(ctx, w.chat) })
 	}
 }
 
@@ -149,7 +154,7 @@ func (w *denseWorld) linger(o outing) {
 	case o.ending != obeys:
 		w.pass(glance)
 	}
-	isStay := !o.ending.isEarly() && !w.relayFails
+	isStay := !o.ending.isEarly() && !w.relayFails && !o.mishap.isFinal
 	for _, v := range o.present {
 		if isStay {
 			w.judgeKeepOpen(v)
@@ -195,7 +200,8 @@ func (w *denseWorld) end(v *visitor, how ending) {
 	default:
 		v.kill()
 	}
-	v.disk.planKill(anywhere, 0)
+	v.mishap = mishap{}
+	v.disk.mend()
 	v.reap()
 	v.visitEnds = append(v.visitEnds, time.Now())
 }

@@ -16,6 +16,7 @@ import (
 //	dense_agenda_test.go  who visits when, and how the visit ends
 //	dense_visit_test.go   the course of one visit
 //	dense_deeds_test.go   what a visitor does
+//	dense_mishaps_test.go  full disks, and kills inside operations
 //	dense_settings_test.go  what an admin sets, and who may read and write then
 //	dense_tidy_test.go    what users delete for themselves
 //	dense_owed_test.go    what is owed at which visit, and what is not owed
@@ -35,6 +36,7 @@ type denseWorld struct {
 	findings   []string
 
 	deeds           int      // how many of the drawnDeeds it draws
+	hasMishaps      bool     // it draws them
 	historySwitches []decree // on and off in turns
 	postingClosed   *decree  // nil: everybody may post
 }
@@ -42,6 +44,7 @@ type denseWorld struct {
 // visitor is a device, and what its user has seen on it.
 type visitor struct {
 	*device
+	mishap        mishap    // of its present visit
 	link          string    // that its user has been given, and has yet to open
 	invitedAt     time.Time // zero: it was there from the beginning
 	openedAt      time.Time // when it first tried to open a link

@@ -227,12 +227,12 @@ func (d *device) dialRelay(ctx context.Context, network, address string) (net.Co
 	return countedConn{conn, &d.traffic}, nil
 }
 
-// stop closes the node in an orderly way. A planned kill may cut that short.
+// stop closes the node in an orderly way. A planned kill or a full disk may cut that short.
 func (d *device) stop() {
 	if d.isRunning() {
 		err := d.Close(ctx)
 		d.Node = nil
-		if err != nil && !d.disk.isKilled() {
+		if err != nil && !d.disk.isKilled() && !d.disk.isFull() {
 			d.world.fatalf("%s does not stop: %v", d.name, err)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"path/filepath"
 	"sync"
+	"syscall"
+	"time"
 
 	"github.com/ncruces/go-sqlite3/util/vfsutil"
 	"github.com/ncruces/go-sqlite3/vfs"
@@ -25,17 +27,19 @@ const (
 	inFiles    area = "files"
 )
 
-// disk is a profile's folder, in which a kill can be planned before any file operation. From the kill on every
-// change fails, so the folder stays as kill -9 would leave it. The page cache survives a kill, so the database's
-// syncs are counted and skipped. Package store tests power cuts.
+// disk is a profile's folder, in which a kill or a lack of space can be planned before any file operation. From the kill
+// on every change fails, so the folder stays as kill -9 would leave it. The page cache survives a kill, so the
+// database's syncs are counted and skipped. Package store tests power cuts.
 type disk struct {
 	dir string
 
-	mu     sync.Mutex
-	area   area // whose operations are counted
-	left   int  // operations until the kill; 0: none is planned
-	killed bool
-	onKill func()
+	mu        sync.Mutex
+	area      area          // whose operations are counted
+	left      int           // operations until the fault; 0: none is planned
+	fillsFor  time.Duration // how long the fault leaves the disk full; 0: it is a kill
+	fullUntil time.Time
+	killed    bool
+	onKill    func()
 }
 
 // disks finds the disk of a database by its folder, because SQLite's registry of VFS is global.
@@ -55,7 +59,27 @@ func newDisk(dir string, onKill func()) *disk {
 func (d *disk) planKill(where area, n int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.area, d.left = where, n
+	d.area, d.left, d.fillsFor = where, n, 0
+}
+
+// planFull lets every operation fail with ENOSPC for a while, beginning with the nth from now.
+func (d *disk) planFull(n int, span time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.area, d.left, d.fillsFor = anywhere, n, span
+}
+
+// mend cancels the planned fault, and makes room.
+func (d *disk) mend() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.left, d.fullUntil = 0, time.Time{}
+}
+
+func (d *disk) isFull() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return time.Now().Before(d.fullUntil)
 }
 
 func (d *disk) kill() {
@@ -76,7 +100,7 @@ func (d *disk) revive() {
 	d.killed = false
 }
 
-// operate counts one file operation, and returns an error if the process is dead.
+// operate counts one file operation, and returns an error if the process is dead or the disk is full.
 func (d *disk) operate(where area) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -84,14 +108,26 @@ func (d *disk) operate(where area) error {
 	if !d.killed && d.left > 0 && counts {
 		d.left--
 		if d.left == 0 {
-			d.killed = true
-			d.onKill()
+			d.beginFault()
 		}
 	}
-	if d.killed {
+	switch {
+	case d.killed:
 		return errKilled
+	case time.Now().Before(d.fullUntil):
+		return syscall.ENOSPC
 	}
 	return nil
+}
+
+// beginFault kills the process or fills the disk, as planned. d.mu must be held.
+func (d *disk) beginFault() {
+	if d.fillsFor > 0 {
+		d.fullUntil = time.Now().Add(d.fillsFor)
+		return
+	}
+	d.killed = true
+	d.onKill()
 }
 
 func (d *disk) openStore(log *slog.Logger) (*store.Store, error) {
