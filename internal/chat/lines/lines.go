@@ -99,8 +99,8 @@ func (s Stand) Newer(than Stand) bool {
 // anything was new.
 //
 // Anyone can create device IDs, so Merge ignores data that no member vouches for. The member callback identifies
-// the members.
-func (l *Lines) Merge(chat demes.ChatID, m *wire.Lines, member func(demes.DeviceID) bool) (news bool, err error) {
+// the members. The lines in vouched count as if a member stood in them.
+func (l *Lines) Merge(chat demes.ChatID, m *wire.Lines, member func(demes.DeviceID) bool, vouched ...uint64) (news bool, err error) {
 	if len(m.GetContinuations()) > MaxLines || len(m.GetStands()) > 2*ledger.MaxMembers {
 		return false, fmt.Errorf("lines: %w", wire.ErrTooLarge)
 	}
@@ -126,9 +126,13 @@ func (l *Lines) Merge(chat demes.ChatID, m *wire.Lines, member func(demes.Device
 			news = true
 		}
 	}
-	stood := map[uint64]bool{}
+	occupied := slices.Clone(vouched)
 	for _, s := range l.Stands {
-		for one := told[s.Line]; one != nil && !stood[one.Line]; one = told[one.Parent] {
+		occupied = append(occupied, s.Line)
+	}
+	stood := map[uint64]bool{}
+	for _, line := range occupied {
+		for one := told[line]; one != nil && !stood[one.Line]; one = told[one.Parent] {
 			stood[one.Line] = true
 		}
 	}

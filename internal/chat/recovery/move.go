@@ -144,7 +144,12 @@ func (r *Recovery) PublishLines() {
 // StepLines merges what a peer knows about the forks of the chat's log, and about which member uses which fork,
 // into the local state. It broadcasts the result if anything was new.
 func (r *Recovery) StepLines(from demes.DeviceID, m *wire.Lines) error {
-	news, err := r.facts.Lines().Merge(r.facts.ChatID(), m, r.facts.State().IsMember)
+	var vouched []uint64
+	// A keeper signs no stand. It may be the only one known here who is in a line that a later member has begun.
+	if r.facts.State().Keepers[from] != nil {
+		vouched = append(vouched, r.peers.Peer(from).Line())
+	}
+	news, err := r.facts.Lines().Merge(r.facts.ChatID(), m, r.facts.State().IsMember, vouched...)
 	if news {
 		r.PublishLines()
 	}

@@ -298,6 +298,26 @@ func TestWhoMissedTheVotersReturnFollowsTheServer(t *testing.T) {
 	})
 }
 
+// Cy's new phone continues the chat without Ben's lost one. Ana has missed Cy's return, and the letters about it have
+// expired. So she knows nobody in the new line but the server.
+func TestWhoMissedTheJoinOfTheNewVoterFollowsTheServer(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		ana.isLost, di.isLost = true, true // they lie in a drawer
+		newCy, back := f.returnByWords(cy, f.storeAccountFile(cy))
+		f.finish(back)
+		words := f.storeAccountFile(ben)
+		f.pass(noteLife + week)
+		_, back = f.returnByWords(ben, words)
+		f.finish(back)
+		ana.isLost = false
+		f.finish(f.beginMessage(newCy))
+		if got, want := ana.lastChats[f.chat].Generation, newCy.lastChats[f.chat].Generation; got != want {
+			f.fatalf("Ana is in line %d, and Cy in line %d", got, want)
+		}
+	})
+}
+
 // Until its server is in, a new chat uses the mailbox of the home chat. A welcome that is posted there is not found.
 func TestAPreparedChatThatIsBegunRightAtTheStart(t *testing.T) {
 	longtest.Only(t)
