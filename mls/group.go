@@ -123,6 +123,15 @@ func (g *Group) Freeze() *Group {
 		frozen: true, expelled: g.expelled, reset: true}
 }
 
+// FreezeWithTreeKeys is [Group.Freeze], but the view keeps this member's private keys of the tree, for
+// [Group.DecryptSubset] and [Group.DecryptDirect]. They also open the path secrets that were sent to them. So whoever
+// has both the view and the secrets of this epoch can derive the next one, unless this member's own commit began it.
+func (g *Group) FreezeWithTreeKeys() *Group {
+	past := g.Freeze()
+	past.epoch.keys = g.epoch.keys
+	return past
+}
+
 // ID is the group's identifier.
 func (g *Group) ID() []byte { return bytes.Clone(g.epoch.context.GroupID) }
 

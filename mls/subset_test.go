@@ -1,6 +1,7 @@
 package mls
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"testing"
@@ -30,6 +31,22 @@ func TestASubsetMessageOpensForAllButTheExcluded(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestOnlyAViewWithTreeKeysOpensASubsetMessageOfItsEpoch(t *testing.T) {
+	w := crowd(t, X25519, 3)
+	reader := w.members[1]
+	observer := must[*Observer](t)(Observe(must[[]byte](t)(reader.group.GroupInfo(true)), nil, w.policy()))
+	sealed := must[[]byte](t)(observer.EncryptExcept([]LeafIndex{2}, nil, []byte("hello")))
+	without, with := reader.group.Freeze(), reader.group.FreezeWithTreeKeys()
+	w.commit(reader, Commit{})
+
+	stored := must[*Group](t)(Load(with.Records(), w.policy()))
+	equal(t, "plaintext", must[[]byte](t)(stored.DecryptSubset(nil, sealed)), []byte("hello"))
+	for _, g := range []*Group{without, reader.group} {
+		_, err := g.DecryptSubset(nil, sealed)
+		refused(t, err, ErrDecrypt)
+	}
 }
 
 func TestASubsetMessageHasFewCiphertexts(t *testing.T) {
@@ -63,5 +80,29 @@ func TestASubsetMessageHasFewCiphertexts(t *testing.T) {
 	}
 	if readers != MaxCover {
 		t.Errorf("%d of %d members who have never committed can read it, want %d", readers, len(joiners), MaxCover)
+	}
+}
+
+// The thief has the secrets of one epoch, as a removed member does, and the views that a member has kept since.
+func TestPastTreeKeysLeadAFormerMemberUpToTheirOwnersCommit(t *testing.T) {
+	w := crowd(t, X25519, 3)
+	owner, other := w.members[0], w.members[1]
+	thief := must[*Group](t)(Load(w.members[2].group.Records(), w.policy()))
+	for i, committer := range []*member{other, other, owner} {
+		thief.epoch.keys = owner.group.FreezeWithTreeKeys().epoch.keys
+		commit := w.commit(committer, Commit{}).Message
+		follows := false
+		for leaf := range LeafIndex(len(w.members)) {
+			thief.epoch.self = leaf
+			r, err := thief.Receive(commit, w.now)
+			if err == nil {
+				check(t, thief.Merge(r.Commit))
+				follows = bytes.Equal(thief.Authenticator(), owner.group.Authenticator())
+				break
+			}
+		}
+		if follows != (committer != owner) {
+			t.Errorf("commit %d, by %s: the thief follows: %v", i, committer.name, follows)
+		}
 	}
 }

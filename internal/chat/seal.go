@@ -68,7 +68,8 @@ func (sg *signer) buildNext() *demes.Event {
 	item := sg.outbox.Unsigned()[0]
 	seq, _ := sg.facts.Pending().End(sg.facts.State(), sg.facts.Self())
 	draft := sg.outbox.Draft(item)
-	if item.Seq != seq+1 || !sg.facts.Pending().HasRoom(sg.facts.State(), sg.facts.Self(), draft.Lamport, len(item.Payload)+wire.MaxSealing) {
+	maxSize := len(item.Payload) + wire.MaxSealing + wire.MaxRestriction
+	if item.Seq != seq+1 || !sg.facts.Pending().HasRoom(sg.facts.State(), sg.facts.Self(), draft.Lamport, maxSize) {
 		return nil // too many events are pending
 	}
 	payload := func(demes.Hash) ([]byte, error) { return item.Payload, nil }

@@ -225,7 +225,7 @@ func TestARevocationHoldsWhileTheNewDeviceIsAway(t *testing.T) {
 	})
 }
 
-// Dan's release knows no revocations. He passes on what he has, but he has it encrypted for nobody.
+// Dan knows of no revocation. He can read the pending message, and must not reveal it.
 func TestMessagesAreNotEncryptedToARevokedDevice(t *testing.T) {
 	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -247,8 +247,8 @@ func TestMessagesAreNotEncryptedToARevokedDevice(t *testing.T) {
 		w.say(ana, club, "the door code")
 		w.settled(club, 1, ana, dan, old)
 		w.shows(dan, club, "the door code")
-		if shown(old) || shown(dan) {
-			t.Error("the message could be read with the chat's keys, before it settled")
+		if shown(old) {
+			t.Error("the revoked device could read the message before it settled")
 		}
 	})
 }

@@ -53,6 +53,7 @@ const (
 	Hasty                  // S1: a leader by mail takes a vote for an acknowledgement
 	Revisionist            // S13: a device takes back a removal or a change of role unasked
 	Misplaced              // B2: a reader takes slots and terms on the sender's word
+	Inclusive              // C4: a restricted payload is encrypted for the removed device too
 
 	Count // how many there are
 )

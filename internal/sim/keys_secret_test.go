@@ -83,7 +83,7 @@ func (t thief) follow(log []journal.Entry) thief {
 // opens reports whether any of the keys opens a sealed payload.
 func (t thief) opens(payload []byte) bool {
 	for _, g := range t {
-		if r, err := g.Receive(payload, time.Time{}); err == nil && r.Data != nil {
+		if r, err := keys.Open(g, payload); err == nil && r.Data != nil {
 			return true
 		}
 	}

@@ -6,9 +6,8 @@ import (
 	"testing/cryptotest"
 )
 
-// A message that is written while a removal waits is encrypted for nobody. Until it has settled, only its author can
-// enclose its content, so the others repeat it without.
-func TestAnAuthorRenewsTheContentOfAMessageThatHasSettledMeanwhile(t *testing.T) {
+// A message is written while a removal waits, and the author's first copy expires before the reader comes.
+func TestAMessageFromDuringARemovalIsReadableInALaterCopy(t *testing.T) {
 	const text = "while the removal waits"
 	for name, settle := range map[string]func(p *parted, author, voter *Node){
 		"at the same visit": func(p *parted, _, voter *Node) { p.visit(voter) },
@@ -57,4 +56,26 @@ func TestARepetitionEnclosesAMessageThatHasSettledAfterItsEpoch(t *testing.T) {
 	p.visit(p.founder)
 	p.skip(7 * 24 * hour)
 	p.wantTexts(reader, text)
+}
+
+// The author hears of a removal, and not that it has settled. Meanwhile the others replace the keys that it knows.
+func TestAMessageFromDuringARemovalNeedsNoSecondVisitOfItsAuthor(t *testing.T) {
+	const text = "for those who remain"
+	cryptotest.SetGlobalRandom(t, 1)
+	p := partedChat(t, 1, 6, lan.Planted)
+	readers, target, author := p.Nodes[:4], p.Nodes[4], p.Nodes[5]
+	p.visit(p.founder, func() { removes(t, p.founder, target) })
+	p.visit(author)
+	p.rounds(4, readers...)
+	p.skip(15 * 24 * hour) // so that the author finds no word of the commit
+	p.visit(author, func() {
+		_ = author.Say(text)
+		p.Run(10_000)
+		if !author.chat.Roster().OutHasKeys() {
+			t.Fatal("the author does not wait for the removal, so the scene tests nothing")
+		}
+	})
+	for _, reader := range readers {
+		p.wantTexts(reader, text)
+	}
 }

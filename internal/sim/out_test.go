@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/wire"
-	"github.com/demes-chat/demes/mls"
 )
 
 // The letters come once as they are, and once signed by a key that is no member's.
@@ -54,8 +53,11 @@ func TestWhoHasLeftHasNoKeyForLaterMessages(t *testing.T) {
 		if e == nil || !author.chat.Facts().State().IsMember(leaver.ID) {
 			t.Fatal("the scene needs a leave and a message that wait")
 		}
-		if header, err := mls.Inspect(e.Payload); err != nil || header.Epoch != 0 {
-			t.Errorf("the message has the keys of epoch %d (%v), want those for nobody", header.Epoch, err)
+		if steal(leaver.disk).opens(e.Payload) {
+			t.Error("the disk of who has left opens the message")
+		}
+		if !steal(p.Nodes[3].disk).opens(e.Payload) {
+			t.Error("the disk of a member who remains does not open the message")
 		}
 	})
 }

@@ -42,6 +42,7 @@ var plantedBugs = []struct {
 	{"a decision on old and new delays", with(planted.Mixed), L7, inChange, false},
 	{"new rules before everybody knows them", with(planted.Impatient), U1, inUpdate, false},
 	{"contents for who is being removed", with(planted.Lenient), C4, inSplit, false},
+	{"keys for who is being removed", with(planted.Inclusive), C4, inSplit, false},
 	{"a removal that is forgotten", with(planted.Fickle), C4, inSplit, false},
 	{"a removal that is lost with its remover", with(planted.Deaf), C4, withoutRemover, false},
 	{"a settled message that goes with its author", with(planted.Careless), S12, inReturn, false},

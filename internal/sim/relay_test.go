@@ -323,7 +323,7 @@ func (r *relay) misbehave() {
 }
 
 // delivered checks that a device which has read a faultless relay has the messages that it holds, and can read them (P5).
-// Newcomers and members whose lines differ are left out, and so is what was encrypted for nobody.
+// Newcomers and members whose lines differ are left out.
 func (r *relay) delivered(n *Node) {
 	state := n.chat.Facts().State()
 	if r.faults > 0 || n.guest || n.keeper || r.unused[n] || len(r.check.removals) > 0 || slices.ContainsFunc(r.Nodes, func(m *Node) bool { return m.guest }) {

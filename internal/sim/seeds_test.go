@@ -41,7 +41,7 @@ var fewSeeds = []uint64{
 	930116, // a device that was told a false order enters again behind a gap
 	99,     // a device enters again with events that build on one which it gets only later
 
-	83,      // sparse: a message that was encrypted for nobody has settled, and its author does not know that yet
+	83,      // sparse: a restricted message has settled, and its author does not know that yet
 	143,     // sparse: members in different lines meet, and neither has a host
 	4800035, // sparse: a removed voter is still connected
 	4600073, // sparse: a pinned message goes with its author

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
@@ -138,6 +139,9 @@ func (c *checker) checkSignatures(n *Node, events []*demes.Event) {
 
 // checkMessageKey checks that a node's newly signed event does not reuse an MLS message key (S11).
 func (c *checker) checkMessageKey(n *Node, e *demes.Event) {
+	if bytes.Equal(e.Payload, wire.PutRestricted(&wire.Restricted{})) {
+		return // it has no ciphertext
+	}
 	s := &c.signed
 	key, err := s.keyOf(n, e.Payload)
 	if err != nil {
@@ -152,29 +156,34 @@ func (c *checker) checkMessageKey(n *Node, e *demes.Event) {
 }
 
 // keyOf finds the message key of what a node has sealed, with the secrets on the
-// node's disk, or those that it never stores.
-func (s *signatures) keyOf(n *Node, message []byte) (messageKey, error) {
-	header, err := mls.Inspect(message)
+// node's disk.
+func (s *signatures) keyOf(n *Node, payload []byte) (messageKey, error) {
+	header, err := keys.Inspect(payload)
 	if err != nil {
 		return messageKey{}, err
 	}
 	if reader := s.readers[n]; reader != nil && reader.Epoch() == header.Epoch {
-		if sender, generation, err := reader.SealedWith(message); err == nil {
-			return messageKey{string(reader.Authenticator()), sender, generation}, nil
+		if key, err := messageKeyIn(reader, payload); err == nil {
+			return key, nil
 		}
 	}
-	readers := groupsOf(n.disk, header.Epoch)
-	if n.chat != nil && n.chat.Keys().ThrowawayGroup() != nil {
-		readers = append(readers, n.chat.Keys().ThrowawayGroup())
-	}
-	for _, reader := range readers {
-		sender, generation, err := reader.SealedWith(message)
-		if err == nil {
+	for _, reader := range groupsOf(n.disk, header.Epoch) {
+		if key, err := messageKeyIn(reader, payload); err == nil {
 			s.readers[n] = reader
-			return messageKey{string(reader.Authenticator()), sender, generation}, nil
+			return key, nil
 		}
 	}
 	return messageKey{}, fmt.Errorf("no keys of epoch %d fit", header.Epoch)
+}
+
+// messageKeyIn returns which key of a group a payload was sealed with.
+func messageKeyIn(group *mls.Group, payload []byte) (messageKey, error) {
+	message, err := keys.Unwrap(group, payload)
+	if err != nil {
+		return messageKey{}, err
+	}
+	sender, generation, err := group.SealedWith(message)
+	return messageKey{string(group.Authenticator()), sender, generation}, err
 }
 
 // groupsOf loads from a disk the keys of the epochs of a number, which may be over: each line of

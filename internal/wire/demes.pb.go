@@ -133,7 +133,7 @@ func (x CallStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallStep_Kind.Descriptor instead.
 func (CallStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43, 0}
+	return file_demes_proto_rawDescGZIP(), []int{44, 0}
 }
 
 type ServerOffer_Room int32
@@ -182,7 +182,7 @@ func (x ServerOffer_Room) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ServerOffer_Room.Descriptor instead.
 func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74, 0}
+	return file_demes_proto_rawDescGZIP(), []int{75, 0}
 }
 
 type PushResult_Outcome int32
@@ -231,7 +231,7 @@ func (x PushResult_Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PushResult_Outcome.Descriptor instead.
 func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75, 0}
+	return file_demes_proto_rawDescGZIP(), []int{76, 0}
 }
 
 type CallPresence_Role int32
@@ -283,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82, 0}
+	return file_demes_proto_rawDescGZIP(), []int{83, 0}
 }
 
 type CallPresence_Picture int32
@@ -332,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82, 1}
+	return file_demes_proto_rawDescGZIP(), []int{83, 1}
 }
 
 type CallPresence_Pairing int32
@@ -381,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82, 2}
+	return file_demes_proto_rawDescGZIP(), []int{83, 2}
 }
 
 type Cells_Column int32
@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124, 0}
+	return file_demes_proto_rawDescGZIP(), []int{125, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143, 0}
+	return file_demes_proto_rawDescGZIP(), []int{144, 0}
 }
 
 type VoterState_Role int32
@@ -540,7 +540,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148, 0}
+	return file_demes_proto_rawDescGZIP(), []int{149, 0}
 }
 
 type JoinAnswer_State int32
@@ -598,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166, 0}
+	return file_demes_proto_rawDescGZIP(), []int{167, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -648,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170, 0}
+	return file_demes_proto_rawDescGZIP(), []int{171, 0}
 }
 
 type Sleep_Minder int32
@@ -697,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171, 0}
+	return file_demes_proto_rawDescGZIP(), []int{172, 0}
 }
 
 // Why there are no notes, or not all.
@@ -762,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182, 0}
+	return file_demes_proto_rawDescGZIP(), []int{183, 0}
 }
 
 type Event struct {
@@ -3485,6 +3485,67 @@ func (x *Message) GetFileKeys() [][]byte {
 	return nil
 }
 
+// Restricted follows the prefix of a restricted payload (members.md#restricted-payloads). It retires Enclosure.seed.
+type Restricted struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`    // of the MLS message
+	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`         // an AES key, encrypted to nodes of that epoch's tree
+	Message       []byte                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"` // the MLS message, encrypted with it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Restricted) Reset() {
+	*x = Restricted{}
+	mi := &file_demes_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Restricted) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Restricted) ProtoMessage() {}
+
+func (x *Restricted) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Restricted.ProtoReflect.Descriptor instead.
+func (*Restricted) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *Restricted) GetEpoch() uint64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *Restricted) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *Restricted) GetMessage() []byte {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
 type MessageContent struct {
 	state            protoimpl.MessageState `protogen:"open.v1"`
 	Text             string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
@@ -3503,7 +3564,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3515,7 +3576,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3528,7 +3589,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *MessageContent) GetText() string {
@@ -3614,7 +3675,7 @@ type LinkPreview struct {
 
 func (x *LinkPreview) Reset() {
 	*x = LinkPreview{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3626,7 +3687,7 @@ func (x *LinkPreview) String() string {
 func (*LinkPreview) ProtoMessage() {}
 
 func (x *LinkPreview) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3639,7 +3700,7 @@ func (x *LinkPreview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPreview.ProtoReflect.Descriptor instead.
 func (*LinkPreview) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *LinkPreview) GetUrl() string {
@@ -3686,7 +3747,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3698,7 +3759,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3711,7 +3772,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -3779,7 +3840,7 @@ type Call struct {
 
 func (x *Call) Reset() {
 	*x = Call{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3791,7 +3852,7 @@ func (x *Call) String() string {
 func (*Call) ProtoMessage() {}
 
 func (x *Call) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3804,7 +3865,7 @@ func (x *Call) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Call.ProtoReflect.Descriptor instead.
 func (*Call) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 // CallStep is what became of a call.
@@ -3819,7 +3880,7 @@ type CallStep struct {
 
 func (x *CallStep) Reset() {
 	*x = CallStep{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3831,7 +3892,7 @@ func (x *CallStep) String() string {
 func (*CallStep) ProtoMessage() {}
 
 func (x *CallStep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3844,7 +3905,7 @@ func (x *CallStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallStep.ProtoReflect.Descriptor instead.
 func (*CallStep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *CallStep) GetKind() CallStep_Kind {
@@ -3878,7 +3939,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3890,7 +3951,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3903,7 +3964,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *App) GetName() string {
@@ -3925,7 +3986,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3937,7 +3998,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3950,7 +4011,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -3991,7 +4052,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4003,7 +4064,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4016,7 +4077,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -4113,7 +4174,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4125,7 +4186,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4138,7 +4199,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -4202,7 +4263,7 @@ type AppPart struct {
 
 func (x *AppPart) Reset() {
 	*x = AppPart{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4214,7 +4275,7 @@ func (x *AppPart) String() string {
 func (*AppPart) ProtoMessage() {}
 
 func (x *AppPart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4227,7 +4288,7 @@ func (x *AppPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppPart.ProtoReflect.Descriptor instead.
 func (*AppPart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *AppPart) GetIndex() uint32 {
@@ -4262,7 +4323,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4274,7 +4335,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4287,7 +4348,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -4315,7 +4376,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4327,7 +4388,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4340,7 +4401,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -4380,7 +4441,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4392,7 +4453,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4405,7 +4466,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *File) GetId() []byte {
@@ -4526,7 +4587,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4538,7 +4599,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4551,7 +4612,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -4691,7 +4752,7 @@ type BoardChange struct {
 
 func (x *BoardChange) Reset() {
 	*x = BoardChange{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4703,7 +4764,7 @@ func (x *BoardChange) String() string {
 func (*BoardChange) ProtoMessage() {}
 
 func (x *BoardChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4716,7 +4777,7 @@ func (x *BoardChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoardChange.ProtoReflect.Descriptor instead.
 func (*BoardChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *BoardChange) GetKind() isBoardChange_Kind {
@@ -4891,7 +4952,7 @@ type Anew struct {
 
 func (x *Anew) Reset() {
 	*x = Anew{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4903,7 +4964,7 @@ func (x *Anew) String() string {
 func (*Anew) ProtoMessage() {}
 
 func (x *Anew) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4916,7 +4977,7 @@ func (x *Anew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Anew.ProtoReflect.Descriptor instead.
 func (*Anew) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Anew) GetChat() []byte {
@@ -4945,7 +5006,7 @@ type Portrait struct {
 
 func (x *Portrait) Reset() {
 	*x = Portrait{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4957,7 +5018,7 @@ func (x *Portrait) String() string {
 func (*Portrait) ProtoMessage() {}
 
 func (x *Portrait) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4970,7 +5031,7 @@ func (x *Portrait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Portrait.ProtoReflect.Descriptor instead.
 func (*Portrait) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Portrait) GetCert() *DeviceCert {
@@ -5004,7 +5065,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5016,7 +5077,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5029,7 +5090,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -5063,7 +5124,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5075,7 +5136,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5088,7 +5149,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -5169,7 +5230,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5181,7 +5242,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5194,7 +5255,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -5251,7 +5312,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5263,7 +5324,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5276,7 +5337,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -5311,7 +5372,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5323,7 +5384,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5336,7 +5397,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -5371,7 +5432,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5383,7 +5444,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5396,7 +5457,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -5451,7 +5512,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5463,7 +5524,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5476,7 +5537,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *State) GetChat() []byte {
@@ -5679,7 +5740,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5691,7 +5752,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5704,7 +5765,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -5744,7 +5805,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5756,7 +5817,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5769,7 +5830,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -5885,7 +5946,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5897,7 +5958,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5910,7 +5971,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -5971,7 +6032,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5983,7 +6044,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5996,7 +6057,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -6067,7 +6128,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6079,7 +6140,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6092,7 +6153,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -6188,7 +6249,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6200,7 +6261,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6213,7 +6274,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -6277,7 +6338,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6289,7 +6350,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6302,7 +6363,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -6339,7 +6400,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6351,7 +6412,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6364,7 +6425,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Base) GetState() *State {
@@ -6457,7 +6518,7 @@ type EarlierEvent struct {
 
 func (x *EarlierEvent) Reset() {
 	*x = EarlierEvent{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6469,7 +6530,7 @@ func (x *EarlierEvent) String() string {
 func (*EarlierEvent) ProtoMessage() {}
 
 func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6482,7 +6543,7 @@ func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierEvent.ProtoReflect.Descriptor instead.
 func (*EarlierEvent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *EarlierEvent) GetEvent() *Event {
@@ -6526,7 +6587,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6538,7 +6599,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6551,7 +6612,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -6631,7 +6692,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6643,7 +6704,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6656,7 +6717,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -7343,7 +7404,7 @@ type ServerOffer struct {
 
 func (x *ServerOffer) Reset() {
 	*x = ServerOffer{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7355,7 +7416,7 @@ func (x *ServerOffer) String() string {
 func (*ServerOffer) ProtoMessage() {}
 
 func (x *ServerOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7368,7 +7429,7 @@ func (x *ServerOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOffer.ProtoReflect.Descriptor instead.
 func (*ServerOffer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ServerOffer) GetOrigin() string {
@@ -7474,7 +7535,7 @@ type PushResult struct {
 
 func (x *PushResult) Reset() {
 	*x = PushResult{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7486,7 +7547,7 @@ func (x *PushResult) String() string {
 func (*PushResult) ProtoMessage() {}
 
 func (x *PushResult) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7499,7 +7560,7 @@ func (x *PushResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushResult.ProtoReflect.Descriptor instead.
 func (*PushResult) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *PushResult) GetOutcome() PushResult_Outcome {
@@ -7536,7 +7597,7 @@ type PreviewKey struct {
 
 func (x *PreviewKey) Reset() {
 	*x = PreviewKey{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7548,7 +7609,7 @@ func (x *PreviewKey) String() string {
 func (*PreviewKey) ProtoMessage() {}
 
 func (x *PreviewKey) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7561,7 +7622,7 @@ func (x *PreviewKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreviewKey.ProtoReflect.Descriptor instead.
 func (*PreviewKey) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *PreviewKey) GetDevice() []byte {
@@ -7604,7 +7665,7 @@ type Previews struct {
 
 func (x *Previews) Reset() {
 	*x = Previews{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7616,7 +7677,7 @@ func (x *Previews) String() string {
 func (*Previews) ProtoMessage() {}
 
 func (x *Previews) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7629,7 +7690,7 @@ func (x *Previews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews.ProtoReflect.Descriptor instead.
 func (*Previews) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Previews) GetSeq() uint64 {
@@ -7679,7 +7740,7 @@ type PushNote struct {
 
 func (x *PushNote) Reset() {
 	*x = PushNote{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7691,7 +7752,7 @@ func (x *PushNote) String() string {
 func (*PushNote) ProtoMessage() {}
 
 func (x *PushNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7704,7 +7765,7 @@ func (x *PushNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushNote.ProtoReflect.Descriptor instead.
 func (*PushNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *PushNote) GetChat() []byte {
@@ -7837,7 +7898,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7849,7 +7910,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7862,7 +7923,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -7892,7 +7953,7 @@ type AccountFileAsk struct {
 
 func (x *AccountFileAsk) Reset() {
 	*x = AccountFileAsk{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7904,7 +7965,7 @@ func (x *AccountFileAsk) String() string {
 func (*AccountFileAsk) ProtoMessage() {}
 
 func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7917,7 +7978,7 @@ func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountFileAsk.ProtoReflect.Descriptor instead.
 func (*AccountFileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *AccountFileAsk) GetSealed() []byte {
@@ -7961,7 +8022,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7973,7 +8034,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7986,7 +8047,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -8045,7 +8106,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8057,7 +8118,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8070,7 +8131,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8212,7 +8273,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8224,7 +8285,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8237,7 +8298,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8282,7 +8343,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8294,7 +8355,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8307,7 +8368,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8366,7 +8427,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8378,7 +8439,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8391,7 +8452,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8489,7 +8550,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8501,7 +8562,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8514,7 +8575,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8544,7 +8605,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8556,7 +8617,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8569,7 +8630,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -8612,7 +8673,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8624,7 +8685,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8637,7 +8698,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -8672,7 +8733,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8684,7 +8745,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8697,7 +8758,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -8732,7 +8793,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8744,7 +8805,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8757,7 +8818,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -8785,7 +8846,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8797,7 +8858,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8810,7 +8871,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -8841,7 +8902,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8853,7 +8914,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8866,7 +8927,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -8912,7 +8973,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8924,7 +8985,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8937,7 +8998,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -8994,7 +9055,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9006,7 +9067,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9019,7 +9080,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -9053,7 +9114,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9065,7 +9126,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9078,7 +9139,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9091,7 +9152,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9103,7 +9164,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9116,7 +9177,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9136,7 +9197,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9148,7 +9209,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9161,7 +9222,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9189,7 +9250,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9201,7 +9262,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9214,7 +9275,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9242,7 +9303,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9254,7 +9315,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9267,7 +9328,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9297,7 +9358,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9309,7 +9370,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9322,7 +9383,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9366,7 +9427,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9378,7 +9439,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9391,7 +9452,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9441,7 +9502,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9453,7 +9514,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9466,7 +9527,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9502,7 +9563,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9514,7 +9575,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9527,7 +9588,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9553,7 +9614,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9565,7 +9626,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9578,7 +9639,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9600,7 +9661,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9612,7 +9673,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9625,7 +9686,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9655,7 +9716,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9667,7 +9728,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9680,7 +9741,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -9724,7 +9785,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9736,7 +9797,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9749,7 +9810,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9790,7 +9851,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9802,7 +9863,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9815,7 +9876,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9843,7 +9904,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9855,7 +9916,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9868,7 +9929,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -9946,7 +10007,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9958,7 +10019,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9971,7 +10032,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Origin) GetState() *State {
@@ -10007,7 +10068,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10019,7 +10080,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10032,7 +10093,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10140,7 +10201,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10152,7 +10213,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10165,7 +10226,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10266,7 +10327,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10278,7 +10339,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10291,7 +10352,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10339,7 +10400,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10351,7 +10412,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10364,7 +10425,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10386,7 +10447,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10398,7 +10459,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10411,7 +10472,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10445,7 +10506,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10457,7 +10518,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10470,7 +10531,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10491,7 +10552,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10503,7 +10564,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10516,7 +10577,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10551,7 +10612,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10563,7 +10624,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10576,7 +10637,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10605,7 +10666,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10617,7 +10678,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10630,7 +10691,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10665,7 +10726,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10677,7 +10738,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10690,7 +10751,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10715,7 +10776,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10727,7 +10788,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10740,7 +10801,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10808,7 +10869,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10820,7 +10881,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10833,7 +10894,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10899,7 +10960,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10911,7 +10972,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10924,7 +10985,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -10967,7 +11028,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10979,7 +11040,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10992,7 +11053,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -11029,7 +11090,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11041,7 +11102,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11054,7 +11115,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11096,7 +11157,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11108,7 +11169,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11121,7 +11182,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11152,7 +11213,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11164,7 +11225,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11177,7 +11238,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11226,7 +11287,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11238,7 +11299,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11251,7 +11312,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11279,7 +11340,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11291,7 +11352,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11304,7 +11365,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11341,7 +11402,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11353,7 +11414,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11366,7 +11427,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11451,7 +11512,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11463,7 +11524,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11476,7 +11537,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11509,7 +11570,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11521,7 +11582,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11534,7 +11595,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11549,7 +11610,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11561,7 +11622,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11574,7 +11635,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11611,7 +11672,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11623,7 +11684,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11636,7 +11697,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11682,7 +11743,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11694,7 +11755,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11707,7 +11768,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11721,7 +11782,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11733,7 +11794,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11746,7 +11807,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11774,7 +11835,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11786,7 +11847,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11799,7 +11860,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11826,7 +11887,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11838,7 +11899,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11851,7 +11912,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11878,7 +11939,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11890,7 +11951,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11903,7 +11964,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -11974,7 +12035,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11986,7 +12047,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11999,7 +12060,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12061,7 +12122,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12073,7 +12134,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12086,7 +12147,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12310,7 +12371,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12322,7 +12383,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12335,7 +12396,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12372,7 +12433,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12384,7 +12445,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12397,7 +12458,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12528,7 +12589,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12540,7 +12601,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12553,7 +12614,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12597,7 +12658,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12609,7 +12670,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12622,7 +12683,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12667,7 +12728,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12679,7 +12740,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12692,7 +12753,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12744,7 +12805,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12756,7 +12817,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12769,7 +12830,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12821,7 +12882,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12833,7 +12894,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12846,7 +12907,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -12937,7 +12998,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12949,7 +13010,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12962,7 +13023,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -12989,7 +13050,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13001,7 +13062,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13014,7 +13075,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -13035,7 +13096,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13047,7 +13108,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13060,7 +13121,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13088,7 +13149,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13100,7 +13161,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13113,7 +13174,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -13147,7 +13208,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13159,7 +13220,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13172,7 +13233,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13244,7 +13305,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13256,7 +13317,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13269,7 +13330,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13314,7 +13375,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13326,7 +13387,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13339,7 +13400,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13388,7 +13449,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13400,7 +13461,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13413,7 +13474,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13435,7 +13496,6 @@ type Enclosure struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	KeyHash       []byte                 `protobuf:"bytes,1,opt,name=key_hash,json=keyHash,proto3" json:"key_hash,omitempty"`
 	Sealed        []byte                 `protobuf:"bytes,2,opt,name=sealed,proto3" json:"sealed,omitempty"` // Enclosed; in the box of an invite, JoinAnswer
-	Seed          []byte                 `protobuf:"bytes,3,opt,name=seed,proto3" json:"seed,omitempty"`     // if nobody has asked for it: the seed of its key, encrypted to the members who remain
 	From          *HistoryCursor         `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`     // where this part of a history begins,
 	Rest          *HistoryCursor         `protobuf:"bytes,5,opt,name=rest,proto3" json:"rest,omitempty"`     // and the next one
 	unknownFields protoimpl.UnknownFields
@@ -13444,7 +13504,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13456,7 +13516,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13469,7 +13529,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13482,13 +13542,6 @@ func (x *Enclosure) GetKeyHash() []byte {
 func (x *Enclosure) GetSealed() []byte {
 	if x != nil {
 		return x.Sealed
-	}
-	return nil
-}
-
-func (x *Enclosure) GetSeed() []byte {
-	if x != nil {
-		return x.Seed
 	}
 	return nil
 }
@@ -13520,7 +13573,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13532,7 +13585,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13545,7 +13598,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13599,7 +13652,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13611,7 +13664,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13624,7 +13677,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13683,7 +13736,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13695,7 +13748,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13708,7 +13761,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13776,7 +13829,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13788,7 +13841,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13801,7 +13854,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13919,7 +13972,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13931,7 +13984,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13944,7 +13997,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Card) GetChat() []byte {
@@ -14057,7 +14110,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14069,7 +14122,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14082,7 +14135,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14120,7 +14173,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14132,7 +14185,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14145,7 +14198,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14203,7 +14256,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14215,7 +14268,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14228,7 +14281,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14283,7 +14336,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14295,7 +14348,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14308,7 +14361,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14466,7 +14519,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14478,7 +14531,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14491,7 +14544,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14553,7 +14606,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14565,7 +14618,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14578,7 +14631,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14661,7 +14714,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14673,7 +14726,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14686,7 +14739,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14770,7 +14823,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14782,7 +14835,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14795,7 +14848,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14877,7 +14930,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14889,7 +14942,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14902,7 +14955,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15014,7 +15067,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15026,7 +15079,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15039,7 +15092,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15116,7 +15169,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15128,7 +15181,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15141,7 +15194,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15168,7 +15221,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15180,7 +15233,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15193,7 +15246,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15220,7 +15273,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15232,7 +15285,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15245,7 +15298,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15268,7 +15321,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15280,7 +15333,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15293,7 +15346,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15335,7 +15388,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15347,7 +15400,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15360,7 +15413,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15389,7 +15442,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15401,7 +15454,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15414,7 +15467,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15450,7 +15503,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15462,7 +15515,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15475,7 +15528,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15514,7 +15567,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15526,7 +15579,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15539,7 +15592,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15603,7 +15656,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15615,7 +15668,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15628,7 +15681,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15658,7 +15711,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15670,7 +15723,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15683,7 +15736,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15732,7 +15785,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15744,7 +15797,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15757,7 +15810,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15792,7 +15845,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15804,7 +15857,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15817,7 +15870,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15845,7 +15898,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15857,7 +15910,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15870,7 +15923,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15890,7 +15943,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15902,7 +15955,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15915,7 +15968,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -15943,7 +15996,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15955,7 +16008,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15968,7 +16021,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16000,7 +16053,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16012,7 +16065,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16025,7 +16078,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16094,7 +16147,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16106,7 +16159,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16119,7 +16172,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16192,7 +16245,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16204,7 +16257,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16217,7 +16270,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16265,7 +16318,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16277,7 +16330,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16317,7 +16370,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16329,7 +16382,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16342,7 +16395,7 @@ func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews_Reader.ProtoReflect.Descriptor instead.
 func (*Previews_Reader) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77, 0}
+	return file_demes_proto_rawDescGZIP(), []int{78, 0}
 }
 
 func (x *Previews_Reader) GetDevice() []byte {
@@ -16589,7 +16642,12 @@ const file_demes_proto_rawDesc = "" +
 	"\aMessage\x12\x12\n" +
 	"\x04salt\x18\x01 \x01(\fR\x04salt\x12\x18\n" +
 	"\acontent\x18\x02 \x01(\fR\acontent\x12\x1c\n" +
-	"\tfile_keys\x18\xac\x02 \x03(\fR\bfileKeys\"\xbf\x03\n" +
+	"\tfile_keys\x18\xac\x02 \x03(\fR\bfileKeys\"N\n" +
+	"\n" +
+	"Restricted\x12\x14\n" +
+	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x18\n" +
+	"\amessage\x18\x03 \x01(\fR\amessage\"\xbf\x03\n" +
 	"\x0eMessageContent\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12-\n" +
 	"\breply_to\x18\x02 \x01(\v2\x12.demes.v1.EventRefR\areplyTo\x12%\n" +
@@ -17443,13 +17501,12 @@ const file_demes_proto_rawDesc = "" +
 	"\tdeletions\x18\x06 \x01(\v2\x16.demes.v1.DeletionsAskR\tdeletionsJ\x04\b\x04\x10\x05R\bprologue\"?\n" +
 	"\rHistoryCursor\x12\x14\n" +
 	"\x05entry\x18\x01 \x01(\x04R\x05entry\x12\x18\n" +
-	"\acontent\x18\x02 \x01(\x04R\acontent\"\xac\x01\n" +
+	"\acontent\x18\x02 \x01(\x04R\acontent\"\xa4\x01\n" +
 	"\tEnclosure\x12\x19\n" +
 	"\bkey_hash\x18\x01 \x01(\fR\akeyHash\x12\x16\n" +
-	"\x06sealed\x18\x02 \x01(\fR\x06sealed\x12\x12\n" +
-	"\x04seed\x18\x03 \x01(\fR\x04seed\x12+\n" +
+	"\x06sealed\x18\x02 \x01(\fR\x06sealed\x12+\n" +
 	"\x04from\x18\x04 \x01(\v2\x17.demes.v1.HistoryCursorR\x04from\x12+\n" +
-	"\x04rest\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x04rest\"\x88\x02\n" +
+	"\x04rest\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x04restJ\x04\b\x03\x10\x04R\x04seed\"\x88\x02\n" +
 	"\bEnclosed\x120\n" +
 	"\ahistory\x18\x01 \x03(\v2\x16.demes.v1.SettledEntryR\ahistory\x12-\n" +
 	"\bcontents\x18\x02 \x03(\v2\x11.demes.v1.ContentR\bcontents\x121\n" +
@@ -17739,7 +17796,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 193)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 194)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -17794,160 +17851,161 @@ var file_demes_proto_goTypes = []any{
 	(*JoinRequest)(nil),        // 50: demes.v1.JoinRequest
 	(*JoinBody)(nil),           // 51: demes.v1.JoinBody
 	(*Message)(nil),            // 52: demes.v1.Message
-	(*MessageContent)(nil),     // 53: demes.v1.MessageContent
-	(*LinkPreview)(nil),        // 54: demes.v1.LinkPreview
-	(*Activity)(nil),           // 55: demes.v1.Activity
-	(*Call)(nil),               // 56: demes.v1.Call
-	(*CallStep)(nil),           // 57: demes.v1.CallStep
-	(*App)(nil),                // 58: demes.v1.App
-	(*Poll)(nil),               // 59: demes.v1.Poll
-	(*Action)(nil),             // 60: demes.v1.Action
-	(*AppUpdate)(nil),          // 61: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 62: demes.v1.AppPart
-	(*AppNotice)(nil),          // 63: demes.v1.AppNotice
-	(*Choice)(nil),             // 64: demes.v1.Choice
-	(*File)(nil),               // 65: demes.v1.File
-	(*Amend)(nil),              // 66: demes.v1.Amend
-	(*BoardChange)(nil),        // 67: demes.v1.BoardChange
-	(*Anew)(nil),               // 68: demes.v1.Anew
-	(*Portrait)(nil),           // 69: demes.v1.Portrait
-	(*EventRef)(nil),           // 70: demes.v1.EventRef
-	(*Entry)(nil),              // 71: demes.v1.Entry
-	(*Continuation)(nil),       // 72: demes.v1.Continuation
-	(*Stand)(nil),              // 73: demes.v1.Stand
-	(*StandBody)(nil),          // 74: demes.v1.StandBody
-	(*Lines)(nil),              // 75: demes.v1.Lines
-	(*State)(nil),              // 76: demes.v1.State
-	(*Instant)(nil),            // 77: demes.v1.Instant
-	(*MemberState)(nil),        // 78: demes.v1.MemberState
-	(*KeeperState)(nil),        // 79: demes.v1.KeeperState
-	(*GoneState)(nil),          // 80: demes.v1.GoneState
-	(*InviteState)(nil),        // 81: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 82: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 83: demes.v1.HistoryEnd
-	(*Base)(nil),               // 84: demes.v1.Base
-	(*EarlierEvent)(nil),       // 85: demes.v1.EarlierEvent
-	(*Retitled)(nil),           // 86: demes.v1.Retitled
-	(*Frame)(nil),              // 87: demes.v1.Frame
-	(*ServerOffer)(nil),        // 88: demes.v1.ServerOffer
-	(*PushResult)(nil),         // 89: demes.v1.PushResult
-	(*PreviewKey)(nil),         // 90: demes.v1.PreviewKey
-	(*Previews)(nil),           // 91: demes.v1.Previews
-	(*PushNote)(nil),           // 92: demes.v1.PushNote
-	(*ServeAsk)(nil),           // 93: demes.v1.ServeAsk
-	(*AccountFileAsk)(nil),     // 94: demes.v1.AccountFileAsk
-	(*SetupLink)(nil),          // 95: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 96: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 97: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 98: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 99: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 100: demes.v1.CallFeedback
-	(*Desk)(nil),               // 101: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 102: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 103: demes.v1.Deletions
-	(*Deletion)(nil),           // 104: demes.v1.Deletion
-	(*Knock)(nil),              // 105: demes.v1.Knock
-	(*SignedHead)(nil),         // 106: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 107: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 108: demes.v1.ProofLetter
-	(*ContinueAsk)(nil),        // 109: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 110: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 111: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 112: demes.v1.Rejoin
-	(*Judge)(nil),              // 113: demes.v1.Judge
-	(*RevealAsk)(nil),          // 114: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 115: demes.v1.Revealed
-	(*Content)(nil),            // 116: demes.v1.Content
-	(*Raft)(nil),               // 117: demes.v1.Raft
-	(*Events)(nil),             // 118: demes.v1.Events
-	(*Appended)(nil),           // 119: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 120: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 121: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 122: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 123: demes.v1.Settled
-	(*Origin)(nil),             // 124: demes.v1.Origin
-	(*SettledEntry)(nil),       // 125: demes.v1.SettledEntry
-	(*Have)(nil),               // 126: demes.v1.Have
-	(*Power)(nil),              // 127: demes.v1.Power
-	(*PowerHeard)(nil),         // 128: demes.v1.PowerHeard
-	(*Version)(nil),            // 129: demes.v1.Version
-	(*Versions)(nil),           // 130: demes.v1.Versions
-	(*VersionKnown)(nil),       // 131: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 132: demes.v1.Fetch
-	(*Suspicion)(nil),          // 133: demes.v1.Suspicion
-	(*Latency)(nil),            // 134: demes.v1.Latency
-	(*Report)(nil),             // 135: demes.v1.Report
-	(*Status)(nil),             // 136: demes.v1.Status
-	(*StatusDelta)(nil),        // 137: demes.v1.StatusDelta
-	(*Cells)(nil),              // 138: demes.v1.Cells
-	(*Forward)(nil),            // 139: demes.v1.Forward
-	(*Forwarded)(nil),          // 140: demes.v1.Forwarded
-	(*Held)(nil),               // 141: demes.v1.Held
-	(*KnownMarks)(nil),         // 142: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 143: demes.v1.Delivered
-	(*Marks)(nil),              // 144: demes.v1.Marks
-	(*Positions)(nil),          // 145: demes.v1.Positions
-	(*Goodbye)(nil),            // 146: demes.v1.Goodbye
-	(*Handover)(nil),           // 147: demes.v1.Handover
-	(*HandoverBody)(nil),       // 148: demes.v1.HandoverBody
-	(*Typing)(nil),             // 149: demes.v1.Typing
-	(*Hint)(nil),               // 150: demes.v1.Hint
-	(*Realtime)(nil),           // 151: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 152: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 153: demes.v1.Mailbox
-	(*Letter)(nil),             // 154: demes.v1.Letter
-	(*LetterBody)(nil),         // 155: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 156: demes.v1.Acceptance
-	(*Slip)(nil),               // 157: demes.v1.Slip
-	(*Expulsion)(nil),          // 158: demes.v1.Expulsion
-	(*Subscription)(nil),       // 159: demes.v1.Subscription
-	(*Side)(nil),               // 160: demes.v1.Side
-	(*CouncilLetter)(nil),      // 161: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 162: demes.v1.VoterState
-	(*Dispatch)(nil),           // 163: demes.v1.Dispatch
-	(*Prepared)(nil),           // 164: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 165: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 166: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 167: demes.v1.FileLetter
-	(*FilePart)(nil),           // 168: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 169: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 170: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 171: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 172: demes.v1.Enclosed
-	(*Beat)(nil),               // 173: demes.v1.Beat
-	(*Hosting)(nil),            // 174: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 175: demes.v1.JoinAsk
-	(*Card)(nil),               // 176: demes.v1.Card
-	(*Admission)(nil),          // 177: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 178: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 179: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 180: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 181: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 182: demes.v1.AddedChat
-	(*Contact)(nil),            // 183: demes.v1.Contact
-	(*Ways)(nil),               // 184: demes.v1.Ways
-	(*Sleep)(nil),              // 185: demes.v1.Sleep
-	(*FileAsk)(nil),            // 186: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 187: demes.v1.ListChanges
-	(*ListRow)(nil),            // 188: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 189: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 190: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 191: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 192: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 193: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 194: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 195: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 196: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 197: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 198: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 199: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 200: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 201: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 202: demes.v1.FileKnown
-	(*Link)(nil),               // 203: demes.v1.Link
-	(*DeviceLink)(nil),         // 204: demes.v1.DeviceLink
-	(*MoveAsk_Chat)(nil),       // 205: demes.v1.MoveAsk.Chat
-	(*Previews_Reader)(nil),    // 206: demes.v1.Previews.Reader
+	(*Restricted)(nil),         // 53: demes.v1.Restricted
+	(*MessageContent)(nil),     // 54: demes.v1.MessageContent
+	(*LinkPreview)(nil),        // 55: demes.v1.LinkPreview
+	(*Activity)(nil),           // 56: demes.v1.Activity
+	(*Call)(nil),               // 57: demes.v1.Call
+	(*CallStep)(nil),           // 58: demes.v1.CallStep
+	(*App)(nil),                // 59: demes.v1.App
+	(*Poll)(nil),               // 60: demes.v1.Poll
+	(*Action)(nil),             // 61: demes.v1.Action
+	(*AppUpdate)(nil),          // 62: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 63: demes.v1.AppPart
+	(*AppNotice)(nil),          // 64: demes.v1.AppNotice
+	(*Choice)(nil),             // 65: demes.v1.Choice
+	(*File)(nil),               // 66: demes.v1.File
+	(*Amend)(nil),              // 67: demes.v1.Amend
+	(*BoardChange)(nil),        // 68: demes.v1.BoardChange
+	(*Anew)(nil),               // 69: demes.v1.Anew
+	(*Portrait)(nil),           // 70: demes.v1.Portrait
+	(*EventRef)(nil),           // 71: demes.v1.EventRef
+	(*Entry)(nil),              // 72: demes.v1.Entry
+	(*Continuation)(nil),       // 73: demes.v1.Continuation
+	(*Stand)(nil),              // 74: demes.v1.Stand
+	(*StandBody)(nil),          // 75: demes.v1.StandBody
+	(*Lines)(nil),              // 76: demes.v1.Lines
+	(*State)(nil),              // 77: demes.v1.State
+	(*Instant)(nil),            // 78: demes.v1.Instant
+	(*MemberState)(nil),        // 79: demes.v1.MemberState
+	(*KeeperState)(nil),        // 80: demes.v1.KeeperState
+	(*GoneState)(nil),          // 81: demes.v1.GoneState
+	(*InviteState)(nil),        // 82: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 83: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 84: demes.v1.HistoryEnd
+	(*Base)(nil),               // 85: demes.v1.Base
+	(*EarlierEvent)(nil),       // 86: demes.v1.EarlierEvent
+	(*Retitled)(nil),           // 87: demes.v1.Retitled
+	(*Frame)(nil),              // 88: demes.v1.Frame
+	(*ServerOffer)(nil),        // 89: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 90: demes.v1.PushResult
+	(*PreviewKey)(nil),         // 91: demes.v1.PreviewKey
+	(*Previews)(nil),           // 92: demes.v1.Previews
+	(*PushNote)(nil),           // 93: demes.v1.PushNote
+	(*ServeAsk)(nil),           // 94: demes.v1.ServeAsk
+	(*AccountFileAsk)(nil),     // 95: demes.v1.AccountFileAsk
+	(*SetupLink)(nil),          // 96: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 97: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 98: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 99: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 100: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 101: demes.v1.CallFeedback
+	(*Desk)(nil),               // 102: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 103: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 104: demes.v1.Deletions
+	(*Deletion)(nil),           // 105: demes.v1.Deletion
+	(*Knock)(nil),              // 106: demes.v1.Knock
+	(*SignedHead)(nil),         // 107: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 108: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 109: demes.v1.ProofLetter
+	(*ContinueAsk)(nil),        // 110: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 111: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 112: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 113: demes.v1.Rejoin
+	(*Judge)(nil),              // 114: demes.v1.Judge
+	(*RevealAsk)(nil),          // 115: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 116: demes.v1.Revealed
+	(*Content)(nil),            // 117: demes.v1.Content
+	(*Raft)(nil),               // 118: demes.v1.Raft
+	(*Events)(nil),             // 119: demes.v1.Events
+	(*Appended)(nil),           // 120: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 121: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 122: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 123: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 124: demes.v1.Settled
+	(*Origin)(nil),             // 125: demes.v1.Origin
+	(*SettledEntry)(nil),       // 126: demes.v1.SettledEntry
+	(*Have)(nil),               // 127: demes.v1.Have
+	(*Power)(nil),              // 128: demes.v1.Power
+	(*PowerHeard)(nil),         // 129: demes.v1.PowerHeard
+	(*Version)(nil),            // 130: demes.v1.Version
+	(*Versions)(nil),           // 131: demes.v1.Versions
+	(*VersionKnown)(nil),       // 132: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 133: demes.v1.Fetch
+	(*Suspicion)(nil),          // 134: demes.v1.Suspicion
+	(*Latency)(nil),            // 135: demes.v1.Latency
+	(*Report)(nil),             // 136: demes.v1.Report
+	(*Status)(nil),             // 137: demes.v1.Status
+	(*StatusDelta)(nil),        // 138: demes.v1.StatusDelta
+	(*Cells)(nil),              // 139: demes.v1.Cells
+	(*Forward)(nil),            // 140: demes.v1.Forward
+	(*Forwarded)(nil),          // 141: demes.v1.Forwarded
+	(*Held)(nil),               // 142: demes.v1.Held
+	(*KnownMarks)(nil),         // 143: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 144: demes.v1.Delivered
+	(*Marks)(nil),              // 145: demes.v1.Marks
+	(*Positions)(nil),          // 146: demes.v1.Positions
+	(*Goodbye)(nil),            // 147: demes.v1.Goodbye
+	(*Handover)(nil),           // 148: demes.v1.Handover
+	(*HandoverBody)(nil),       // 149: demes.v1.HandoverBody
+	(*Typing)(nil),             // 150: demes.v1.Typing
+	(*Hint)(nil),               // 151: demes.v1.Hint
+	(*Realtime)(nil),           // 152: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 153: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 154: demes.v1.Mailbox
+	(*Letter)(nil),             // 155: demes.v1.Letter
+	(*LetterBody)(nil),         // 156: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 157: demes.v1.Acceptance
+	(*Slip)(nil),               // 158: demes.v1.Slip
+	(*Expulsion)(nil),          // 159: demes.v1.Expulsion
+	(*Subscription)(nil),       // 160: demes.v1.Subscription
+	(*Side)(nil),               // 161: demes.v1.Side
+	(*CouncilLetter)(nil),      // 162: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 163: demes.v1.VoterState
+	(*Dispatch)(nil),           // 164: demes.v1.Dispatch
+	(*Prepared)(nil),           // 165: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 166: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 167: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 168: demes.v1.FileLetter
+	(*FilePart)(nil),           // 169: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 170: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 171: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 172: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 173: demes.v1.Enclosed
+	(*Beat)(nil),               // 174: demes.v1.Beat
+	(*Hosting)(nil),            // 175: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 176: demes.v1.JoinAsk
+	(*Card)(nil),               // 177: demes.v1.Card
+	(*Admission)(nil),          // 178: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 179: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 180: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 181: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 182: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 183: demes.v1.AddedChat
+	(*Contact)(nil),            // 184: demes.v1.Contact
+	(*Ways)(nil),               // 185: demes.v1.Ways
+	(*Sleep)(nil),              // 186: demes.v1.Sleep
+	(*FileAsk)(nil),            // 187: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 188: demes.v1.ListChanges
+	(*ListRow)(nil),            // 189: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 190: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 191: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 192: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 193: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 194: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 195: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 196: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 197: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 198: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 199: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 200: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 201: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 202: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 203: demes.v1.FileKnown
+	(*Link)(nil),               // 204: demes.v1.Link
+	(*DeviceLink)(nil),         // 205: demes.v1.DeviceLink
+	(*MoveAsk_Chat)(nil),       // 206: demes.v1.MoveAsk.Chat
+	(*Previews_Reader)(nil),    // 207: demes.v1.Previews.Reader
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -17959,7 +18017,7 @@ var file_demes_proto_depIdxs = []int32{
 	23,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
 	21,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
 	22,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
-	205, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	206, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
 	18,  // 10: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
 	26,  // 11: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
 	27,  // 12: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
@@ -17977,260 +18035,260 @@ var file_demes_proto_depIdxs = []int32{
 	42,  // 24: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
 	18,  // 25: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
 	18,  // 26: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	70,  // 27: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	66,  // 28: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	65,  // 29: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	55,  // 30: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	65,  // 31: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	54,  // 32: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	59,  // 33: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	58,  // 34: demes.v1.Activity.app:type_name -> demes.v1.App
-	56,  // 35: demes.v1.Activity.call:type_name -> demes.v1.Call
+	71,  // 27: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	67,  // 28: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	66,  // 29: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	56,  // 30: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	66,  // 31: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	55,  // 32: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	60,  // 33: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	59,  // 34: demes.v1.Activity.app:type_name -> demes.v1.App
+	57,  // 35: demes.v1.Activity.call:type_name -> demes.v1.Call
 	1,   // 36: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
 	18,  // 37: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	64,  // 38: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	61,  // 39: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	62,  // 40: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	57,  // 41: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	63,  // 42: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	61,  // 43: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	70,  // 44: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	60,  // 45: demes.v1.Amend.action:type_name -> demes.v1.Action
-	67,  // 46: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	69,  // 47: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	153, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	68,  // 49: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	65,  // 38: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	62,  // 39: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	63,  // 40: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	58,  // 41: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	64,  // 42: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	62,  // 43: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	71,  // 44: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	61,  // 45: demes.v1.Amend.action:type_name -> demes.v1.Action
+	68,  // 46: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	70,  // 47: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	154, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	69,  // 49: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
 	18,  // 50: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	14,  // 51: demes.v1.Entry.event:type_name -> demes.v1.Event
 	24,  // 52: demes.v1.Entry.record:type_name -> demes.v1.Record
 	17,  // 53: demes.v1.Continuation.base:type_name -> demes.v1.Head
 	30,  // 54: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	73,  // 55: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	78,  // 56: demes.v1.State.members:type_name -> demes.v1.MemberState
-	80,  // 57: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	81,  // 58: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	74,  // 55: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	79,  // 56: demes.v1.State.members:type_name -> demes.v1.MemberState
+	81,  // 57: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	82,  // 58: demes.v1.State.invites:type_name -> demes.v1.InviteState
 	29,  // 59: demes.v1.State.plan:type_name -> demes.v1.Rank
 	47,  // 60: demes.v1.State.settings:type_name -> demes.v1.Settings
-	77,  // 61: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	79,  // 62: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	78,  // 61: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	80,  // 62: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
 	38,  // 63: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
 	18,  // 64: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	77,  // 65: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	78,  // 65: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
 	18,  // 66: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
 	18,  // 67: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
 	17,  // 68: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	76,  // 69: demes.v1.Base.state:type_name -> demes.v1.State
-	75,  // 70: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	77,  // 69: demes.v1.Base.state:type_name -> demes.v1.State
+	76,  // 70: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	14,  // 71: demes.v1.Base.found:type_name -> demes.v1.Event
-	86,  // 72: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	177, // 73: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	87,  // 72: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	178, // 73: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	41,  // 74: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	86,  // 75: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	153, // 76: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	87,  // 75: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	154, // 76: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	14,  // 77: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
 	14,  // 78: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	117, // 79: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	118, // 80: demes.v1.Frame.events:type_name -> demes.v1.Events
-	123, // 81: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	126, // 82: demes.v1.Frame.have:type_name -> demes.v1.Have
-	132, // 83: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	133, // 84: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	75,  // 85: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	109, // 86: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	134, // 87: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	136, // 88: demes.v1.Frame.status:type_name -> demes.v1.Status
-	146, // 89: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	147, // 90: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	152, // 91: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	149, // 92: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	144, // 93: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	119, // 94: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	110, // 95: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	111, // 96: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	112, // 97: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	113, // 98: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	114, // 99: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	115, // 100: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	106, // 101: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	105, // 102: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	102, // 103: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	103, // 104: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	151, // 105: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	127, // 106: demes.v1.Frame.power:type_name -> demes.v1.Power
-	128, // 107: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	101, // 108: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	96,  // 109: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	153, // 110: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	203, // 111: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	184, // 112: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	166, // 113: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	182, // 114: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	88,  // 115: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	164, // 116: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	165, // 117: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	139, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	140, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	150, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	118, // 79: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	119, // 80: demes.v1.Frame.events:type_name -> demes.v1.Events
+	124, // 81: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	127, // 82: demes.v1.Frame.have:type_name -> demes.v1.Have
+	133, // 83: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	134, // 84: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	76,  // 85: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	110, // 86: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	135, // 87: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	137, // 88: demes.v1.Frame.status:type_name -> demes.v1.Status
+	147, // 89: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	148, // 90: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	153, // 91: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	150, // 92: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	145, // 93: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	120, // 94: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	111, // 95: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	112, // 96: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	113, // 97: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	114, // 98: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	115, // 99: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	116, // 100: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	107, // 101: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	106, // 102: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	103, // 103: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	104, // 104: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	152, // 105: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	128, // 106: demes.v1.Frame.power:type_name -> demes.v1.Power
+	129, // 107: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	102, // 108: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	97,  // 109: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	154, // 110: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	204, // 111: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	185, // 112: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	167, // 113: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	183, // 114: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	89,  // 115: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	165, // 116: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	166, // 117: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	140, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	141, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	151, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
 	20,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
 	2,   // 122: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	98,  // 123: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	90,  // 124: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
-	89,  // 125: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	70,  // 126: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	99,  // 123: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	91,  // 124: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	90,  // 125: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	71,  // 126: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
 	3,   // 127: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	206, // 128: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	207, // 128: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
 	16,  // 129: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	90,  // 130: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	91,  // 131: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	203, // 132: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	183, // 133: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	91,  // 130: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	92,  // 131: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	204, // 132: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	184, // 133: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
 	4,   // 134: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	70,  // 135: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	71,  // 135: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
 	5,   // 136: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
 	6,   // 137: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	97,  // 138: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	98,  // 138: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
 	17,  // 139: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
 	16,  // 140: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	104, // 141: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	105, // 141: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
 	14,  // 142: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	175, // 143: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	106, // 144: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	176, // 143: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	107, // 144: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
 	17,  // 145: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	106, // 146: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	107, // 146: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
 	17,  // 147: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
 	17,  // 148: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	70,  // 149: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	116, // 150: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	71,  // 149: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	117, // 150: demes.v1.Revealed.contents:type_name -> demes.v1.Content
 	42,  // 151: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	147, // 152: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	148, // 152: demes.v1.Raft.note:type_name -> demes.v1.Handover
 	14,  // 153: demes.v1.Events.events:type_name -> demes.v1.Event
 	16,  // 154: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	120, // 155: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	145, // 156: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	121, // 157: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	145, // 158: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	121, // 159: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	125, // 160: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	121, // 155: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	146, // 156: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	122, // 157: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	146, // 158: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	122, // 159: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	126, // 160: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
 	17,  // 161: demes.v1.Settled.head:type_name -> demes.v1.Head
-	106, // 162: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	124, // 163: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	76,  // 164: demes.v1.Origin.state:type_name -> demes.v1.State
+	107, // 162: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	125, // 163: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	77,  // 164: demes.v1.Origin.state:type_name -> demes.v1.State
 	14,  // 165: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
 	24,  // 166: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
 	16,  // 167: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
 	17,  // 168: demes.v1.Have.head:type_name -> demes.v1.Head
 	16,  // 169: demes.v1.Have.marks:type_name -> demes.v1.Mark
 	17,  // 170: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	129, // 171: demes.v1.Have.version:type_name -> demes.v1.Version
+	130, // 171: demes.v1.Have.version:type_name -> demes.v1.Version
 	42,  // 172: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	127, // 173: demes.v1.Have.power:type_name -> demes.v1.Power
-	131, // 174: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	129, // 175: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	135, // 176: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	141, // 177: demes.v1.Status.held:type_name -> demes.v1.Held
-	135, // 178: demes.v1.Status.reports:type_name -> demes.v1.Report
-	106, // 179: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	137, // 180: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	138, // 181: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	128, // 173: demes.v1.Have.power:type_name -> demes.v1.Power
+	132, // 174: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	130, // 175: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	136, // 176: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	142, // 177: demes.v1.Status.held:type_name -> demes.v1.Held
+	136, // 178: demes.v1.Status.reports:type_name -> demes.v1.Report
+	107, // 179: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	138, // 180: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	139, // 181: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
 	7,   // 182: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	145, // 183: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	141, // 184: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	143, // 185: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	145, // 186: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	146, // 183: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	142, // 184: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	144, // 185: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	146, // 186: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
 	17,  // 187: demes.v1.Marks.head:type_name -> demes.v1.Head
 	16,  // 188: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	145, // 189: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	145, // 190: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	146, // 189: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	146, // 190: demes.v1.Positions.except:type_name -> demes.v1.Positions
 	0,   // 191: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	70,  // 192: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	70,  // 193: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	126, // 194: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	71,  // 192: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	71,  // 193: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	127, // 194: demes.v1.LetterBody.have:type_name -> demes.v1.Have
 	14,  // 195: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	123, // 196: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	169, // 197: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	171, // 198: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	175, // 199: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	161, // 200: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	160, // 201: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	87,  // 202: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	145, // 203: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	124, // 196: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	170, // 197: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	172, // 198: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	176, // 199: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	162, // 200: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	161, // 201: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	88,  // 202: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	146, // 203: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
 	19,  // 204: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	156, // 205: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	157, // 206: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	108, // 207: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	121, // 208: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	157, // 205: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	158, // 206: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	109, // 207: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	122, // 208: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
 	17,  // 209: demes.v1.Slip.head:type_name -> demes.v1.Head
-	171, // 210: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	153, // 211: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	158, // 212: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	172, // 210: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	154, // 211: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	159, // 212: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
 	8,   // 213: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	171, // 214: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	172, // 214: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
 	42,  // 215: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	75,  // 216: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	162, // 217: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	123, // 218: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	76,  // 216: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	163, // 217: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	124, // 218: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
 	9,   // 219: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	87,  // 220: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	203, // 221: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	182, // 222: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	168, // 223: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	70,  // 224: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	170, // 225: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	102, // 226: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	170, // 227: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	170, // 228: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	125, // 229: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	116, // 230: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	103, // 231: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	85,  // 232: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	124, // 233: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	174, // 234: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	88,  // 220: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	204, // 221: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	183, // 222: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	169, // 223: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	71,  // 224: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	171, // 225: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	103, // 226: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	171, // 227: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	171, // 228: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	126, // 229: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	117, // 230: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	104, // 231: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	86,  // 232: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	125, // 233: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	175, // 234: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
 	17,  // 235: demes.v1.Hosting.head:type_name -> demes.v1.Head
 	50,  // 236: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	179, // 237: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	203, // 238: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	182, // 239: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	182, // 240: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	176, // 241: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	180, // 237: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	204, // 238: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	183, // 239: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	183, // 240: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	177, // 241: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
 	19,  // 242: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	93,  // 243: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	94,  // 244: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	94,  // 243: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	95,  // 244: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
 	17,  // 245: demes.v1.Card.head:type_name -> demes.v1.Head
-	177, // 246: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	178, // 246: demes.v1.Card.admission:type_name -> demes.v1.Admission
 	42,  // 247: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
 	10,  // 248: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	84,  // 249: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	183, // 250: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	181, // 251: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	176, // 252: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	85,  // 249: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	184, // 250: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	182, // 251: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	177, // 252: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
 	18,  // 253: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
 	18,  // 254: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	88,  // 255: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	89,  // 255: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
 	14,  // 256: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
 	18,  // 257: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	182, // 258: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	183, // 259: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	183, // 258: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	184, // 259: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
 	11,  // 260: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
 	12,  // 261: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	191, // 262: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	199, // 263: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	192, // 264: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	195, // 265: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	187, // 266: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	187, // 267: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	188, // 268: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	192, // 262: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	200, // 263: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	193, // 264: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	196, // 265: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	188, // 266: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	188, // 267: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	189, // 268: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
 	17,  // 269: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
 	17,  // 270: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
 	17,  // 271: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
 	17,  // 272: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	70,  // 273: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	198, // 274: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	71,  // 273: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	199, // 274: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
 	13,  // 275: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	197, // 276: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	200, // 277: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	202, // 278: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	183, // 279: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	183, // 280: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	198, // 276: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	201, // 277: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	203, // 278: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	184, // 279: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	184, // 280: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
 	281, // [281:281] is the sub-list for method output_type
 	281, // [281:281] is the sub-list for method input_type
 	281, // [281:281] is the sub-list for extension type_name
@@ -18257,19 +18315,19 @@ func file_demes_proto_init() {
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
-	file_demes_proto_msgTypes[39].OneofWrappers = []any{}
-	file_demes_proto_msgTypes[41].OneofWrappers = []any{
+	file_demes_proto_msgTypes[40].OneofWrappers = []any{}
+	file_demes_proto_msgTypes[42].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 		(*Activity_Call)(nil),
 	}
-	file_demes_proto_msgTypes[46].OneofWrappers = []any{
+	file_demes_proto_msgTypes[47].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 		(*Action_AppPart)(nil),
 		(*Action_CallStep)(nil),
 	}
-	file_demes_proto_msgTypes[52].OneofWrappers = []any{
+	file_demes_proto_msgTypes[53].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -18277,7 +18335,7 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[53].OneofWrappers = []any{
+	file_demes_proto_msgTypes[54].OneofWrappers = []any{
 		(*BoardChange_Description)(nil),
 		(*BoardChange_Picture)(nil),
 		(*BoardChange_Portrait)(nil),
@@ -18289,11 +18347,11 @@ func file_demes_proto_init() {
 		(*BoardChange_TimerS)(nil),
 		(*BoardChange_Anew)(nil),
 	}
-	file_demes_proto_msgTypes[57].OneofWrappers = []any{
+	file_demes_proto_msgTypes[58].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[73].OneofWrappers = []any{
+	file_demes_proto_msgTypes[74].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -18337,12 +18395,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[111].OneofWrappers = []any{
+	file_demes_proto_msgTypes[112].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[143].OneofWrappers = []any{
+	file_demes_proto_msgTypes[144].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -18356,7 +18414,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   193,
+			NumMessages:   194,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -218,7 +218,7 @@ func readEvent(e *Event, mayBeDropped bool) (*demes.Event, error) {
 	if event.Kind == demes.KindFound {
 		event.Chat = demes.ChatID(event.Hash)
 	}
-	if len(event.Payload) > PayloadLimit(event.Kind) {
+	if len(event.Payload) > payloadLimit(event) {
 		return nil, fmt.Errorf("payload of %d bytes: %w", len(event.Payload), ErrTooLarge)
 	}
 	dropped := mayBeDropped && len(event.Payload) == 0 && event.Kind.HasContent()
@@ -258,10 +258,13 @@ func readBody(body *EventBody) (*demes.Event, error) {
 	return e, nil
 }
 
-// PayloadLimit returns the maximum payload of an event of the kind, in bytes.
-func PayloadLimit(kind demes.Kind) int {
-	switch kind {
+// payloadLimit returns the maximum size of an event's payload, in bytes.
+func payloadLimit(e *demes.Event) int {
+	switch e.Kind {
 	case demes.KindMessage, demes.KindAmend:
+		if IsRestricted(e.Payload) {
+			return demes.MaxMessagePayload + MaxRestriction
+		}
 		return demes.MaxMessagePayload
 	case demes.KindFound:
 		return demes.MaxCommitPayload

@@ -35,6 +35,17 @@ func TestPayloadsAtTheEdgeOfTheirLimits(t *testing.T) {
 	}
 }
 
+func TestARestrictedPayloadAtTheEdgeOfItsLimit(t *testing.T) {
+	for _, over := range []int{0, 1} {
+		d := draftOf(demes.KindMessage)
+		d.Payload = make([]byte, demes.MaxMessagePayload+MaxRestriction+over)
+		copy(d.Payload, restrictedPrefix)
+		if _, err := OpenEvent(PutEvent(Seal(testKey(1), d))); errors.Is(err, ErrTooLarge) != (over == 1) {
+			t.Errorf("%d bytes above the limit: %v", over, err)
+		}
+	}
+}
+
 func TestEventsThatAreRefused(t *testing.T) {
 	key := testKey(1)
 	mark := func(b byte) demes.Mark { return demes.Mark{Device: demes.DeviceID{b}, Seq: 1} }

@@ -3,10 +3,10 @@ package contents
 import (
 	"slices"
 
+	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
-	"github.com/demes-chat/demes/mls"
 )
 
 var aheadValue = storekey.NewChat("ahead", storekey.InBackup, storekey.DeletedOnRejoin)
@@ -22,7 +22,7 @@ type ahead struct {
 // recordIfAhead remembers a committed entry that is encrypted for a future MLS epoch, to recheck it once that
 // epoch begins.
 func (c *Contents) recordIfAhead(entry *journal.Entry) {
-	header, err := mls.Inspect(entry.Event.Payload)
+	header, err := keys.Inspect(entry.Event.Payload)
 	if err != nil || header.Epoch <= c.facts.State().Epoch {
 		return
 	}
@@ -81,7 +81,7 @@ func (c *Contents) reviewAhead() {
 // reviewAheadEntry queues a committed event for decryption once its MLS epoch has begun. It ignores epochs below
 // minEpoch.
 func (c *Contents) reviewAheadEntry(entry *journal.Entry, minEpoch uint64) {
-	header, err := mls.Inspect(entry.Event.Payload)
+	header, err := keys.Inspect(entry.Event.Payload)
 	switch {
 	case err != nil || header.Epoch < minEpoch:
 	case header.Epoch > c.facts.State().Epoch:

@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
-	"github.com/demes-chat/demes/mls"
 )
 
 // The user can delete messages from this device only: a single message, or the whole history so far. The events
@@ -86,7 +86,7 @@ func (c *Contents) isOnlyReadableHere(e *demes.Event) bool {
 	if !isOwnPending || len(e.Plain) <= 1 || c.outbox.IsClosed() {
 		return false
 	}
-	header, err := mls.Inspect(e.Payload)
+	header, err := keys.Inspect(e.Payload)
 	return err == nil && header.Epoch == 0 && c.facts.State().Epoch > 0
 }
 

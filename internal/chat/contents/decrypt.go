@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -38,8 +39,8 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	if c.roster.LeftBefore(e) {
 		return true, false // this device has keys until the commit that removes it, and does not use them
 	}
-	header, err := mls.Inspect(e.Payload)
-	if err != nil || header.WireFormat != mls.WirePrivate || header.ContentType != mls.ContentApplication {
+	header, err := keys.Inspect(e.Payload)
+	if err != nil {
 		c.Save(e, Unreadable)
 		return false, false
 	}
@@ -47,7 +48,8 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	if err != nil && c.keys.CatchUp(e) {
 		opened, known, err = c.keys.OpenContent(e.Payload, header.Epoch)
 	}
-	if !known {
+	mayBeLeftOut := err != nil && header.IsRestricted // other members may open it
+	if !known || mayBeLeftOut {
 		return c.keys.MayObtain(header.Epoch), !c.keys.MayObtain(header.Epoch)
 	}
 	// Other keys may be of another log's epoch with the same number.

@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
-	"github.com/demes-chat/demes/mls"
 )
 
 // Two members who connect without a working host may be in different epochs, and neither can adopt the order from
@@ -143,10 +143,10 @@ func (fr *Fetcher) revealPending(to demes.DeviceID, refs []*wire.EventRef) error
 func (fr *Fetcher) revealable(id demes.EventID, to demes.DeviceID) *demes.Event {
 	state := fr.facts.State()
 	if e := fr.facts.Pending().Get(id); e != nil {
-		// Withhold another device's uncommitted event unless it was encrypted with the current group keys: its author may
+		// Withhold another device's uncommitted event unless every current member has its keys: its author may
 		// know that the requester was removed.
-		header, err := mls.Inspect(e.Payload)
-		sameKeys := err == nil && header.Epoch == state.Epoch && header.Epoch != 0 // epoch 0 is also that of contents for nobody
+		header, err := keys.Inspect(e.Payload)
+		sameKeys := err == nil && header.Epoch == state.Epoch && header.Epoch != 0 && !header.IsRestricted
 		if id.Device == fr.facts.Self() || sameKeys && e.Seen.Line == state.Head.Line {
 			return e
 		}

@@ -2,8 +2,8 @@ package contents
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/mls"
 )
 
 // OpenSettled decrypts a newly committed event and applies its content. If the keys are missing, it queues the
@@ -43,7 +43,7 @@ func (c *Contents) OpenSettled(entry *journal.Entry) {
 // isAhead reports whether a committed event is encrypted for a future MLS epoch.
 func (c *Contents) isAhead(entry *journal.Entry) bool {
 	// A valid event is never committed before its epoch begins, so the caller must not wait for such keys.
-	header, err := mls.Inspect(entry.Event.Payload)
+	header, err := keys.Inspect(entry.Event.Payload)
 	return err != nil || header.Epoch > c.facts.State().Epoch
 }
 

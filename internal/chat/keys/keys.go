@@ -48,7 +48,6 @@ type Keys struct {
 
 	group     *mls.Group                // in its newest epoch; nil: lost, and this device rejoins
 	suspended *mls.Group                // suspended by a rollback of the log; used again if the same commits settle
-	throwaway *mls.Group                // a group of this device alone, never stored, for what a removed device must not decrypt; nil: not needed yet
 	former    *mls.Group                // never stored: before this device's last commit, until the mailbox is read; nil: none
 	past      []PastKeys                // of earlier epochs, oldest first
 	reached   map[demes.DeviceID]uint64 // see Reached; only epochs after the oldest past one
@@ -123,7 +122,15 @@ func NewKeyPackage(cfg session.Config, chat demes.ChatID, suite uint32) (*mls.Ke
 
 // CreateGroup creates the MLS group of a new chat. It returns the GroupInfo to put into the chat's first event.
 func (k *Keys) CreateGroup(suite mls.Suite, id []byte) (info []byte, err error) {
-	if k.group, err = k.newGroup(suite, id); err != nil {
+	profile, err := NewProfile(k.facts.Config(), suite, id)
+	if err != nil {
+		return nil, err
+	}
+	first, err := mls.NewKeyPackage(profile, unlimitedLifetime)
+	if err != nil {
+		return nil, err
+	}
+	if k.group, err = mls.Create(id, first, k.facts.Policy()); err != nil {
 		return nil, err
 	}
 	k.changed = true
@@ -136,19 +143,6 @@ func (k *Keys) AdoptGroup(records []mls.Record) (err error) {
 		k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true, Put: recordsOf(records)})
 	}
 	return err
-}
-
-// newGroup creates an MLS group in epoch 0 with this device as its only member.
-func (k *Keys) newGroup(suite mls.Suite, id []byte) (*mls.Group, error) {
-	profile, err := NewProfile(k.facts.Config(), suite, id)
-	if err != nil {
-		return nil, err
-	}
-	first, err := mls.NewKeyPackage(profile, unlimitedLifetime)
-	if err != nil {
-		return nil, err
-	}
-	return mls.Create(id, first, k.facts.Policy())
 }
 
 // EnterGroup joins the chat's MLS group, using the Welcome message in the join snapshot base. If joining fails or
@@ -306,20 +300,29 @@ func (k *Keys) Current() bool {
 // not left the chat. A device that has left cannot write MLS commits, so members would wait for its help in vain.
 func (k *Keys) CanHelp() bool { return k.Current() && k.facts.Phase() != demes.PhaseLeft }
 
-// OpenContent decrypts an MLS message with the keys of the given epoch. known is false if this device has no keys
+// OpenContent decrypts a content's payload with the keys of the given epoch. known is false if this device has no keys
 // for that epoch. If the log has forked, several key sets may share the epoch number; OpenContent tries each, and
 // returns the first error if all fail.
-func (k *Keys) OpenContent(message []byte, epoch uint64) (r *mls.Received, known bool, err error) {
+func (k *Keys) OpenContent(payload []byte, epoch uint64) (r *mls.Received, known bool, err error) {
 	for group, changed := range k.groupsOf(epoch) {
 		*changed, known = *changed || !k.facts.Config().Planted.Has(planted.Keep), true
 		k.verifier.CountVerified()
-		opened, failure := group.Receive(message, time.Time{})
+		opened, failure := Open(group, payload)
 		if failure == nil {
 			return opened, true, nil
 		}
 		err = cmp.Or(err, failure)
 	}
 	return nil, known, err
+}
+
+// Open decrypts a content's payload with the keys of one group, and deletes its message key there.
+func Open(group *mls.Group, payload []byte) (*mls.Received, error) {
+	message, err := Unwrap(group, payload)
+	if err != nil {
+		return nil, err
+	}
+	return group.Receive(message, time.Time{})
 }
 
 // groupsOf yields this device's MLS group states for an epoch, the active one first, each with a pointer to its
@@ -345,7 +348,7 @@ const MaxCatchUp = 100_000
 // CatchUp fast-forwards a sender's MLS ratchet so that its message e can be decrypted, and reports whether the
 // ratchet moved. This is needed when this device has missed many of the sender's earlier messages.
 func (k *Keys) CatchUp(e *demes.Event) (moved bool) {
-	header, err := mls.Inspect(e.Payload)
+	header, err := Inspect(e.Payload)
 	if err != nil {
 		return false
 	}
@@ -353,7 +356,11 @@ func (k *Keys) CatchUp(e *demes.Event) (moved bool) {
 	// work is bounded too: the ratchet never advances past e's sequence number, and its position is persisted even if
 	// e is invalid.
 	for group, changed := range k.groupsOf(header.Epoch) {
-		sender, generation, err := group.SealedWith(e.Payload)
+		message, err := Unwrap(group, e.Payload)
+		if err != nil {
+			continue
+		}
+		sender, generation, err := group.SealedWith(message)
 		if err != nil || generation <= mls.MaxForward {
 			continue
 		}
@@ -386,11 +393,11 @@ func (k *Keys) Preverify(events []*demes.Event) {
 	}
 }
 
-// ConsumeKey deletes the decryption key of an MLS message, if this device has that key. Call it when another
+// ConsumeKey deletes the message key of a content's payload, if this device has that key. Call it when another
 // member has supplied the plaintext, so that a message that was read cannot be decrypted again.
-func (k *Keys) ConsumeKey(message []byte) {
-	if header, err := mls.Inspect(message); err == nil {
-		_, _, _ = k.OpenContent(message, header.Epoch)
+func (k *Keys) ConsumeKey(payload []byte) {
+	if header, err := Inspect(payload); err == nil {
+		_, _, _ = k.OpenContent(payload, header.Epoch)
 	}
 }
 
@@ -404,17 +411,21 @@ func (k *Keys) MayObtain(epoch uint64) bool {
 	return epoch > k.group.Epoch()
 }
 
-// SealContent encrypts plain as an MLS message. context binds the message to its event, as authenticated data.
+// SealContent encrypts plain, and returns the payload of its event. context binds the MLS message to that event, as
+// authenticated data.
 func (k *Keys) SealContent(plain []byte, context demes.Hash) ([]byte, error) {
-	if k.group == nil && !k.HasUnwrittenRestart() {
+	if k.HasUnwrittenRestart() {
+		return wire.PutRestricted(&wire.Restricted{}), nil // for nobody: the members request the plaintext
+	}
+	if k.group == nil {
 		return nil, errors.New("no keys")
 	}
-	group, err := k.sealingGroup()
-	if err != nil {
-		return nil, err
-	}
 	k.changed = k.changed || !k.facts.Config().Planted.Has(planted.Reuse)
-	return group.Send(plain, mls.Envelope{AuthenticatedData: context[:], PadTo: PadTo})
+	message, err := k.group.Send(plain, mls.Envelope{AuthenticatedData: context[:], PadTo: PadTo})
+	if err != nil || !k.roster.OutHasKeys() {
+		return message, err
+	}
+	return k.restrict(message)
 }
 
 // Authenticator returns this device's current MLS epoch and its epoch authenticator (RFC 9420 §8.7). Members in
@@ -435,10 +446,6 @@ func (k *Keys) FormerGroup() *mls.Group { return k.former }
 
 // DropFormerGroup deletes that group. Call it when the mailbox is read.
 func (k *Keys) DropFormerGroup() { k.former = nil }
-
-// ThrowawayGroup returns a temporary MLS group whose only member is this device, or nil if none was created. It
-// replaces the chat's group for encryption while a removed device could still decrypt that group's messages.
-func (k *Keys) ThrowawayGroup() *mls.Group { return k.throwaway }
 
 // RefreshAt returns the time at which this device is due to renew its keys, in monotonic ms, or 0 if no renewal is
 // scheduled.

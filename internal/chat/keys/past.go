@@ -17,7 +17,8 @@ import (
 )
 
 // A member who is behind encrypts for an epoch that has ended here. So the unused keys of an epoch stay until every
-// member has passed it: this device then has all that anybody wrote in it (spec/members.md#keys).
+// member has passed it: this device then has all that anybody wrote in it (spec/members.md#keys). They include
+// the tree keys, which restricted payloads need.
 
 // Limits on the keys of past epochs.
 const (
@@ -42,7 +43,7 @@ func (k *Keys) retainPast(group *mls.Group, endIndex uint64) {
 	for n := 0; name == "" || slices.ContainsFunc(k.past, func(p PastKeys) bool { return p.name == name }); n++ {
 		name = fmt.Sprintf("%d-%d", epoch, n)
 	}
-	k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: until, endIndex: endIndex, group: group.Freeze(), changed: true})
+	k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: until, endIndex: endIndex, group: group.FreezeWithTreeKeys(), changed: true})
 	k.out.Put(pastDeadlines.With(name), slices.Concat(journal.Number(uint64(until)), journal.Number(endIndex)))
 	for len(k.past) > MaxPastEpochs {
 		k.deletePast(k.leastNeeded())

@@ -28,7 +28,6 @@
 //	dispatch/      frames for one device
 //	enclosures.go  contents for one device; requester.go asks, responder.go answers, history_parts.go paces a history
 //	council.go     the part of a letter with which voters run Raft
-//	remaining.go   contents for the members who remain, while a removal waits
 //	sides.go       following members into another line
 //	rejoin.go      regaining lost keys
 //	parts/         files in letters; file_origins.go tells it of their messages
@@ -125,7 +124,6 @@ type Mailbox struct {
 	stragglers *stragglers
 	requester  *requester
 	responder  *responder
-	remaining  *remaining
 	rejoins    *rejoins
 	dispatches *dispatch.Queue
 	joinBoxes  *joinbox.Boxes
@@ -189,7 +187,6 @@ func (m *Mailbox) initParts() {
 	}
 	m.requester = &requester{localLog: m.localLog, peers: m.peers, contents: m.contents, history: m.history, stored: k, schedule: &m.schedule}
 	m.responder = &responder{localLog: m.localLog, roster: m.roster, contents: m.contents, history: m.history, stored: k}
-	m.remaining = &remaining{localLog: m.localLog, roster: m.roster, keys: m.keys, contents: m.contents}
 	m.rejoins = &rejoins{facts: m.facts, roster: m.roster, peers: m.peers, keys: m.keys, membership: m.membership}
 }
 
@@ -347,10 +344,6 @@ func (m *Mailbox) Review() {
 	m.expireWeekly()
 	m.rotateSecret()
 	m.checkAnnounced()
-	if first := m.remaining.firstOutdated(); first != 0 { // the copies at the relays have no enclosure
-		m.stored.Inventory.ForgetEvents(m.facts.Self(), first)
-		m.postAfter(m.stored.Settled)
-	}
 	defer m.publishSides() // also once the user has withdrawn the consent
 	if !m.enabled {
 		return
@@ -373,7 +366,6 @@ func (m *Mailbox) Review() {
 	}
 	m.reviewRevocations()
 	m.requester.applyEnclosure()
-	m.remaining.storeUnasked()
 	if m.read {
 		m.rejoins.stepKeyFrames()
 	}

@@ -54,7 +54,7 @@ func (m *Mailbox) storePositions() {
 // hasUnstoredEffects reports whether a restart would lose something that a letter has brought or calls for.
 func (m *Mailbox) hasUnstoredEffects() bool {
 	in, s := &m.inbox, &m.schedule
-	isUnapplied := len(in.waiting.letters)+len(in.expulsions)+len(m.requester.responses)+len(m.remaining.unasked) > 0
+	isUnapplied := len(in.waiting.letters)+len(in.expulsions)+len(m.requester.responses) > 0
 	isUnanswered := s.due || s.receiptAt != 0 || s.councilAt != 0 || len(m.copyCheck.proofs) > 0
 	isBusy := !m.facts.IsDurable() || m.history.IsAdopting() || m.dispatches.HasUnhandled() || m.council.HasUnappended()
 	mayNeedThem := !m.facts.Checked() || m.keys.NeedsKeys() || m.hasGap() && m.stored.Resend == 0

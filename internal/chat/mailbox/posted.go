@@ -62,18 +62,10 @@ func (m *Mailbox) recordPosted(l *letter) {
 // recordEventsPosted adds a letter's events to the inventory, and returns the size of those that it repeats.
 func (m *Mailbox) recordEventsPosted(l *letter) (repeated int) {
 	inv, runs := &m.stored.Inventory, map[demes.DeviceID]inventory.Range{}
-	var isUndecryptable map[uint64]bool
-	if l.recorded {
-		isUndecryptable = m.remaining.ownUndecryptable(l.GetEvents())
-	}
 	for _, raw := range l.GetEvents() {
 		id := wire.GuessID(raw.GetBody())
 		isOwn := id.Device == m.facts.Self()
 		if !m.facts.Knows(id.Device) || isOwn && id.Seq > m.lastSeqOf(id.Device) {
-			continue
-		}
-		if isOwn && isUndecryptable[id.Seq] && m.remaining.needsAuthor(l, id, inv.IsNew(id)) {
-			l.isPartial = true
 			continue
 		}
 		if !inv.IsNew(id) {

@@ -43,12 +43,10 @@ type letter struct {
 	isOfLeftLine bool  // its order is of another line, from which no member writes
 
 	expiry    int64 // Unix ms until which it counts as a copy at the relays
-	isPartial bool  // this device has yet to post events that its order may name, or their contents
+	isPartial bool  // this device has yet to post events that its order may name
 
 	isDoubted bool   // its order did not fit or lacked a proof, and does not count as posted
 	nextEpoch uint64 // the first MLS epoch in which its dispatches were not tried yet
-
-	contents []*wire.Content // that its sender has enclosed unasked, until their events are accepted
 }
 
 // Step verifies and applies letters (store-and-forward messages) that were read from the relays. A letter that
@@ -111,7 +109,6 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 		m.recordMetadata(l)
 		m.detectForks(l)
 	}
-	m.remaining.openForRemaining(l) // before its order replaces the keys
 	var fresh []*wire.Event
 	for _, raw := range l.Events {
 		if m.lacks(raw) {
@@ -126,8 +123,6 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 		l.Order = nil
 	}
 	m.openDispatches(l)
-	m.remaining.openForRemaining(l)
-	m.remaining.queueUnasked(l)
 	l.Events = slices.DeleteFunc(fresh, func(raw *wire.Event) bool { return !m.lacks(raw) })
 	return len(l.Events) == 0 && l.Order == nil && !m.awaitsKeys(l)
 }
@@ -164,7 +159,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	m.schedule.received = m.schedule.received || len(l.Events) > 0 || l.Order != nil
 	m.recordCopyEvidence(l)
 	m.recordContest(l)
-	m.remaining.keys.RecordHave(l.from, l.GetHave())
+	m.keys.RecordHave(l.from, l.GetHave())
 	m.receipts.Collector().Record(l.from, l.GetEarly())
 	if l.GetNumber() < r.Number {
 		return

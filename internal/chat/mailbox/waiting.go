@@ -147,10 +147,9 @@ func (m *Mailbox) joinParts() {
 	}
 }
 
-// awaitsKeys reports whether a letter has encrypted parts that a commit which this device lacks may let it open.
+// awaitsKeys reports whether a letter has dispatches that a commit which this device lacks may let it open.
 func (m *Mailbox) awaitsKeys(l *letter) bool {
 	head, own := l.GetHave().GetHead(), m.facts.State().Head
 	isAhead := head.GetLine() == own.Line && head.GetIndex() > own.Index
-	hasSealed := len(l.Dispatches) > 0 || slices.ContainsFunc(l.Enclosures, isForRemaining)
-	return isAhead && hasSealed && l.from != m.facts.Self()
+	return isAhead && len(l.Dispatches) > 0 && l.from != m.facts.Self()
 }

@@ -116,7 +116,6 @@ func (m *Mailbox) Compose() *Letter {
 		body.Dispatches, l.dispatched = m.dispatches.Seal(maxLetterBytes)
 		body.Ask, l.asked = m.requester.enclosureRequest()
 	}
-	m.remaining.encloseForRemaining(body)
 	l.Raw = wire.SealLetter(facts.Config().Key, body)
 	return l
 }

@@ -71,11 +71,10 @@ func (w *denseWorld) doAnything(v *visitor) {
 // addItem records what a device has accepted from its user.
 func (w *denseWorld) addItem(v *visitor, it item) *item {
 	chat, _ := v.Chat(ctx, it.chat) // the zero value if it was killed since
-	it.author, it.writtenAt, it.epoch = v, time.Now(), chat.Epoch
+	it.author, it.writtenAt = v, time.Now()
 	for _, reader := range w.visitors {
 		if reader.isListedIn(chat) {
 			it.known = append(it.known, reader)
-			it.isForNobody = it.isForNobody || it.chat == w.chat && w.isOut(reader.owner)
 		}
 		if w.isOut(reader.owner) && reader.isOutIn(chat) {
 			it.shutOut = append(it.shutOut, reader)

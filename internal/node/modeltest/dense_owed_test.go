@@ -44,7 +44,7 @@ var notOwed = []struct {
 		return w.mayHaveExpired(it) && slices.ContainsFunc(v.visitEnds, isAfterWriting)
 	}},
 	{"further-limits.md: a disappearing message waits 30 days, and only for the devices that have its keys", func(w *denseWorld, v *visitor, it *item) bool {
-		hasKeys := slices.Contains(it.known, v) && !it.isForNobody
+		hasKeys := slices.Contains(it.known, v)
 		return w.mayHaveExpired(it) && (!hasKeys || time.Since(it.writtenAt) > month)
 	}},
 	{"further-limits.md: by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
@@ -141,8 +141,7 @@ func (w *denseWorld) judgeDelay(v *visitor) {
 func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	current := v.lastCurrent(it.chat)
 	mayNeedLostNote := !w.relayLost.IsZero() && it.writtenAt.Before(w.relayLost.Add(noteLife))
-	mayHaveToAsk := it.isForNobody && it.epoch < v.epochs[it.chat] || it.isPostedOnRequest()
-	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote || mayHaveToAsk {
+	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote || it.isPostedOnRequest() {
 		return ""
 	}
 	away := time.Since(current)
@@ -157,7 +156,7 @@ func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	last := v.stays[len(v.stays)-1].at
 	for _, holder := range w.visitors {
 		hasReadersLog := holder != v && !holder.joinedAt[it.chat].After(v.joinedAt[it.chat].Add(time.Minute))
-		mayPassOn := hasReadersLog && !w.hasDeleted(holder, it) && !w.isOut(holder.owner) && (holder == it.author || !it.needsAuthor())
+		mayPassOn := hasReadersLog && !w.hasDeleted(holder, it) && !w.isOut(holder.owner)
 		if !mayPassOn || !holder.stayedWith(it, time.Now().Add(-week), week) {
 			continue
 		}
@@ -177,12 +176,6 @@ func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 func (it *item) isPostedOnRequest() bool {
 	isLate := func(at time.Time) bool { return at.IsZero() || at.Sub(it.writtenAt) > maxFileAge }
 	return it.kind == kindFile && isLate(it.publishedAt) && isLate(it.promisedAt)
-}
-
-// needsAuthor reports whether an item is encrypted for nobody, and another member's copy may be from before it settled.
-// Only the author may enclose the content until then (spec/members.md#revealing).
-func (it *item) needsAuthor() bool {
-	return it.isForNobody && (it.settledAt.IsZero() || time.Since(it.settledAt) <= noteLife)
 }
 
 // lastCurrent returns the end of the last stay at which a device was current in a chat, or the zero time.

@@ -38,7 +38,6 @@ func (w *denseWorld) judgeSigns(present []*visitor, isStay bool) {
 	for _, v := range present {
 		w.tracef("    %s is told %q, and shows %s", v.name, v.sign(w.chat), describe(v.device))
 		w.recordPromises(v)
-		w.recordKeys(v, shown[v], isStay)
 		w.judgeTicks(v, shown[v])
 		w.judgeOut(v, shown[v])
 		w.judgeBarred(v, shown[v])
@@ -63,21 +62,6 @@ func (w *denseWorld) recordPromises(v *visitor) {
 	for _, it := range w.items {
 		if it.author == v && it.promisedAt.IsZero() && strings.HasSuffix(wording.Status(chats[it.chat]), "You can close DeMes") {
 			it.promisedAt = time.Now()
-		}
-	}
-}
-
-// recordKeys records a device's epochs, in which it has enclosed its older pending texts. It does not post their files
-// again, so a reader who has passed those by has to ask.
-func (w *denseWorld) recordKeys(v *visitor, shown map[string]demes.MessageView, isStay bool) {
-	for id, chat := range v.chats() {
-		v.epochs[id] = chat.Epoch
-	}
-	for _, it := range w.items {
-		m, isShown := it.in(shown)
-		isPending := isShown && m.Position == nil && it.kind == kindText
-		if isStay && it.author == v && isPending {
-			it.epoch = v.epochs[it.chat]
 		}
 	}
 }

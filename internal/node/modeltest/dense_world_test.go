@@ -54,15 +54,14 @@ type visitor struct {
 	listed        map[string]bool // the ids of all messages that it has shown, readable or not
 	deletedHere   map[string]bool // the ids of the group's messages that its user has deleted on it
 	stays         []stay
-	visitEnds     []time.Time             // of all visits
-	epochs        map[demes.ChatID]uint64 // at the end of its last visit
-	wasHost       bool                    // at the end of its last visit
-	isUnseen      bool                    // it was killed before the judge saw what it had, or is loading a history
-	isRejected    bool                    // it says that its link has failed or expired
-	isAdmitted    bool                    // a member has listed it in the group
-	missedWelcome bool                    // when it first said so, it was not admitted, or the relay had nothing from a member
-	hasNewLink    bool                    // after that
-	debt          string                  // something that it was owed and lacked at its last visit
+	visitEnds     []time.Time // of all visits
+	wasHost       bool        // at the end of its last visit
+	isUnseen      bool        // it was killed before the judge saw what it had, or is loading a history
+	isRejected    bool        // it says that its link has failed or expired
+	isAdmitted    bool        // a member has listed it in the group
+	missedWelcome bool        // when it first said so, it was not admitted, or the relay had nothing from a member
+	hasNewLink    bool        // after that
+	debt          string      // something that it was owed and lacked at its last visit
 }
 
 // stay is a visit at which the relay worked, and whose user stayed for as long as DeMes asked.
@@ -90,9 +89,6 @@ type item struct {
 	audience []*person  // members at the time, the author too
 	known    []*visitor // the devices that the author's listed
 	shutOut  []*visitor // the devices that the author's showed as out
-	epoch    uint64     // of the keys with which its author has last posted it
-
-	isForNobody bool // a removal or a leave was waiting then
 
 	writtenAt   time.Time
 	promisedAt  time.Time // when its author was first told "You can close DeMes"
@@ -175,7 +171,7 @@ func (w *denseWorld) newPerson() *person {
 func (w *denseWorld) addVisitor(p *person) *visitor { return w.addVisitorOf(w.addDeviceByWords(p)) }
 
 func (w *denseWorld) addVisitorOf(d *device) *visitor {
-	v := &visitor{device: d, joinedAt: map[demes.ChatID]time.Time{}, gotAt: map[*item]time.Time{}, listed: map[string]bool{}, epochs: map[demes.ChatID]uint64{}}
+	v := &visitor{device: d, joinedAt: map[demes.ChatID]time.Time{}, gotAt: map[*item]time.Time{}, listed: map[string]bool{}}
 	v.deletedHere = map[string]bool{}
 	w.visitors = append(w.visitors, v)
 	return v

@@ -111,7 +111,7 @@ func TestOnlyTheLinkOfAMovePassesTheWords(t *testing.T) {
 	})
 }
 
-// The old phone is still listed then, so the text is encrypted for nobody, and enclosed for the others. They read it
+// The old phone is still listed then, so the text is restricted to the others. They read it
 // after the author's own commit has replaced the keys above its leaf. Which keys those are depends on the leaf.
 func TestATextRightAfterAMoveIsRead(t *testing.T) {
 	longtest.Only(t)

@@ -330,7 +330,7 @@ func TestMailConfirmsADeviceAgainWhoseAnswerWasLost(t *testing.T) {
 	})
 }
 
-// moveWhileARemovalWaits has Ben move the mailbox with a change that is encrypted for nobody. The renewal after it is
+// moveWhileARemovalWaits has Ben move the mailbox with a restricted change. The renewal after it is
 // readable.
 func moveWhileARemovalWaits(w *mailWorld, ana, phone, ben, _ *device) {
 	w.during(ana, func() { w.revokeStolen(ana, phone) })

@@ -4,7 +4,6 @@ package inventory
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -41,13 +40,6 @@ func (inv *Inventory) AddEvents(author demes.DeviceID, r Range) {
 		inv.Events = map[demes.DeviceID]Ranges{}
 	}
 	inv.Events[author] = inv.Events[author].With(r)
-}
-
-// ForgetEvents makes an author's events new again, from a sequence number on.
-func (inv *Inventory) ForgetEvents(author demes.DeviceID, first uint64) {
-	if rs, exists := inv.Events[author]; exists {
-		inv.Events[author] = rs.Without(first, math.MaxUint64)
-	}
 }
 
 // Event returns the newest copy of an event, or the zero Range if none was seen.
