@@ -178,9 +178,18 @@ func (ts *Timers) StartOwnTimers(leftBehind bool) {
 		}
 		if e.ID.Seq > ts.timedOwn {
 			ts.timedOwn = e.ID.Seq
-			ts.expire(e, ts.unsettledExpiry(e))
+			ts.startOwn(e, ts.unsettledExpiry(e))
 		}
 	}
+}
+
+// startOwn is expire for a content of this device that has reached a reader. It syncs the expiry time: after a power
+// cut, the device might never hear of that reader again.
+func (ts *Timers) startOwn(e *demes.Event, atMs int64) {
+	if atMs != 0 && e.ExpiresMs == 0 {
+		ts.out.MakeStrict()
+	}
+	ts.expire(e, atMs)
 }
 
 // ExpiresAt returns the time at which the next disappearing message expires, in Unix ms, or 0 if there is none.

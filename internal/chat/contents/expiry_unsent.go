@@ -91,7 +91,7 @@ func (ts *Timers) startSent(maySend bool) {
 		id := demes.EventID{Device: ts.facts.Self(), Seq: u.seq}
 		entry, isStored, _ := ts.facts.Store().Event(ts.facts.ChatID(), id) // an error ends the chat
 		if isStored && len(entry.Event.Plain) > 1 && ts.contents.batchedTombstone(id) == nil {
-			ts.expire(entry.Event, ts.facts.Now().Wall+u.after)
+			ts.startOwn(entry.Event, ts.facts.Now().Wall+u.after)
 			ts.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 		}
 	}

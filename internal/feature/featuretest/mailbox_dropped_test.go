@@ -29,8 +29,8 @@ func (w *mailWorld) dropsManyPayloads(host *nodetest.Person, lasting string) {
 	w.must(host.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(0))}))
 	w.Settle(w.chat, host.Say(w.chat, lasting), host)
 	time.Sleep(time.Minute)
-	host.Stop() // a power cut could undo the start of the timers
 	keeper.Kill()
+	host.Kill()
 	time.Sleep(31 * day)
 	w.forget()
 	w.setDown(true)
