@@ -2,6 +2,7 @@ package sim
 
 import (
 	"testing"
+	"testing/cryptotest"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/planted"
@@ -44,4 +45,25 @@ func TestOnlyAdminsChangeTheBoardAndPost(t *testing.T) {
 	if err := overstep(t, 1, planted.Bugs{}); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// The others hide the message, so its author must not see ticks for it while it waits for the voters.
+func TestAPendingMessageFailsOnceOnlyAdminsPost(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, 1)
+	p := partedChat(t, 1, 4, lan.Planted)
+	author := p.nonVoter()
+	p.visit(p.founder, func() {
+		p.founder.input(func() { _ = p.founder.chat.At(p.founder.clock()).Metadata().SetAdminsPost(true) })
+	})
+	p.rounds(4, p.voters...)
+	p.relay.setDown(true)
+	p.visit(author, func() { _ = author.Say("unaware") })
+	p.relay.setDown(false)
+	p.visit(author, func() {
+		awaits(t, p.World, 20_000, "the setting", func() bool { return author.chat.View().Settings.AdminsPost })
+		p.Run(5_000)
+		if m := author.shows(author.Sent[len(author.Sent)-1]); m.Position != nil || m.State != demes.StateFailed {
+			t.Errorf("the message is %s at position %v, want it failed while it is pending", m.State, m.Position)
+		}
+	})
 }

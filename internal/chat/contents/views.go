@@ -260,11 +260,11 @@ func voidProblem(reason string) *demes.ProblemView {
 	return p.View()
 }
 
-// showRefused marks the user's own message as failed if it was committed while only admins could post. Other
-// devices hide such a message.
+// showRefused marks the user's own message as failed if it was committed while only admins could post, or is pending
+// while only they can. Other devices hide such a message.
 func (vs *Views) showRefused(v *demes.MessageView, e *demes.Event, index uint64) {
-	isOwnSettled := v.Mine && !v.Deleted && index != 0
-	if isOwnSettled && !vs.metadata.MayPost(e.ID.Device, index) {
+	isInLog := index != 0 || vs.facts.Pending().Get(e.ID) != nil
+	if v.Mine && !v.Deleted && isInLog && !vs.metadata.MayPost(e.ID.Device, index) {
 		v.State, v.Problem = demes.StateFailed, outbox.AdminsPostProblem().View()
 	}
 }
