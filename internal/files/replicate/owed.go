@@ -114,8 +114,11 @@ func (d *Drive) isLacked(in Chat, m Message, f *file, debt Debt) bool {
 
 // isPassedOn reports whether another device is responsible for a file. What is known of the others may be outdated by
 // mail, so responsibility for a small file passes only one way: from its author to members, to members with a lower
-// id, and to keepers. d.mu must be held.
+// id, and to keepers. Only its author posts a file at once, so that comes first. d.mu must be held.
 func (d *Drive) isPassedOn(in Chat, m Message, f *file) bool {
+	if d.countCopies(in, m.Chat, f.id).Waits.IsUnposted() {
+		return false
+	}
 	toAnybody := m.Event.Device == d.Self || f.size > d.Limits.Small
 	for device, peer := range in.Peers {
 		isNext := peer.Keeper || device != m.Event.Device && bytes.Compare(device[:], d.Self[:]) < 0

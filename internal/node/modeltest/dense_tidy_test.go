@@ -72,6 +72,22 @@ func TestDenseFileIsPostedAfterItsAuthorHasTidiedUp(t *testing.T) {
 	}
 }
 
+// Ben fetches the file over a link before Cy has posted it. Di must not have to wait for his repetition.
+func TestDenseFileIsPostedAlthoughAMemberHasFetchedIt(t *testing.T) {
+	denseScene(t, mailSetup{meets: true}, func(w *denseWorld, ben, _, cy, di *visitor) {
+		w.goOut(after(day, di), nil)
+		w.goOut(after(day, ben, cy), func(v *visitor) {
+			if v == cy {
+				w.troubleRelay("is down")
+				w.sendAndTidyUp(cy)
+				w.pass(time.Minute)
+			}
+		})
+		w.goOut(after(time.Hour, cy), nil)
+		w.goOut(after(day, di), nil)
+	})
+}
+
 // sendLargeFile sends one that only a link carries.
 func (w *denseWorld) sendLargeFile(v *visitor) (id demes.EventID, content []byte) {
 	content = noise(demes.MaxMailedInParts + 1)
