@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -103,14 +104,10 @@ func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier de
 
 // applyMailedSyncs handles the syncs that have arrived.
 func (a *announcer) applyMailedSyncs(ctx context.Context) {
-	for _, one := range a.chats.mailedSyncs.drain() {
-		if err := a.applySync(ctx, one.from, one.body); err != nil {
-			a.chats.log.Warn("cannot apply an account sync", "err", err)
-		}
-	}
+	handleEach(a, &a.chats.mailedSyncs, func(from demes.DeviceID, in *wire.AccountSync) error { return a.applySync(ctx, from, in) })
 }
 
-// applySync merges the blocks and requests of a sync, and then starts joining its chats.
+// applySync merges the blocks and requests of a sync, and then starts joining its chats. It is idempotent.
 func (a *announcer) applySync(ctx context.Context, from demes.DeviceID, in *wire.AccountSync) error {
 	for _, part := range in.GetConsent() {
 		if err := a.chats.mergeConsent(ctx, part); err != nil {
@@ -122,7 +119,9 @@ func (a *announcer) applySync(ctx context.Context, from demes.DeviceID, in *wire
 			a.chats.mailedSyncs.add(from, &wire.AccountSync{Chats: []*wire.AddedChat{one}}, maxSyncedChats)
 			continue
 		}
-		a.handleOwnChat(ctx, from, one)
+		if err := a.handleOwnChat(ctx, from, one); journal.IsStorageError(err) {
+			return err
+		}
 	}
 	return nil
 }

@@ -39,6 +39,7 @@ type announcer struct {
 	placesMailed    map[vacancy]demes.ChatID     // the chat in whose mailbox each offer is queued
 	placesSeen      map[vacancy]demes.ChatID     // in the last round
 	sweepShelfAt    int64                        // Mono ms
+	isUnfinished    bool                         // this round has left a mailed frame for the next
 
 	joins atomic.Pointer[join.Joins] // nil: the node is still opening
 }
@@ -78,9 +79,10 @@ func (a *announcer) run(ctx context.Context) {
 		case <-timer.C:
 		}
 		round := a.chats.rounds.requested.Load()
+		a.isUnfinished = false
 		a.announce(ctx)
-		if a.chats.rounds.finished.Swap(round) != round {
-			a.chats.wakeAll()
+		if !a.isUnfinished {
+			a.finishRound(round)
 		}
 		a.chats.purgeDeleted() // on this timer, so that an idle node wakes up no more often
 		if time.Now().Before(hurryUntil) {
@@ -88,6 +90,13 @@ func (a *announcer) run(ctx context.Context) {
 		} else {
 			timer.Reset(timing.Until(announceInterval))
 		}
+	}
+}
+
+// finishRound notifies the chats that wait for a round.
+func (a *announcer) finishRound(round uint64) {
+	if a.chats.rounds.finished.Swap(round) != round {
+		a.chats.wakeAll()
 	}
 }
 

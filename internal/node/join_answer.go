@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"strings"
 	"sync"
@@ -49,6 +50,23 @@ func refusal(code demes.Code) []byte {
 	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(code)})
 }
 
+// The errors of a prompt to join a chat.
+var (
+	errPromptRefused  = errors.New("the prompt is refused")
+	errPromptTooEarly = errors.New("this device cannot join a further chat now")
+)
+
+// answerToPrompt encodes the outcome of a prompt to join a chat. Only errPromptRefused is final.
+func answerToPrompt(err error) []byte {
+	switch {
+	case err == nil:
+		return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
+	case errors.Is(err, errPromptRefused):
+		return refusal(demes.CodeRefused)
+	}
+	return refusal(demes.CodeTooMany)
+}
+
 // HandleJoin rate limits one request of the join protocol, dispatches it by kind, and returns the encoded
 // response. It may block until a pending join is decided.
 func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, address string, raw []byte) []byte {
@@ -73,13 +91,13 @@ func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, addres
 		return d.chats.handleAccountFile(ctx, from, ask)
 	}
 	if link := request.GetOffer(); link != nil {
-		return d.announcer.handleOffer(ctx, from, link, demes.AccountID{})
+		return answerToPrompt(d.announcer.handleOffer(ctx, from, link, demes.AccountID{}))
 	}
 	if own := request.GetOwn(); own != nil {
-		return d.announcer.handleOwnChat(ctx, from, own)
+		return answerToPrompt(d.announcer.handleOwnChat(ctx, from, own))
 	}
 	if place := request.GetPlace(); place != nil {
-		return d.announcer.handleVacancy(from, place)
+		return answerToPrompt(d.announcer.handleVacancy(from, place))
 	}
 	if part := request.GetConsent(); len(part) > 0 {
 		return d.chats.handleConsent(ctx, from, part)

@@ -199,10 +199,9 @@ func (o offerer) Offer(ctx context.Context, to demes.AccountID, question []byte)
 	return nil
 }
 
-// handleOffer starts joining a chat to which a member of another shared chat has invited the user, and returns the
-// encoded response. It refuses if the inviter is blocked or a stranger, or if the user has left or deleted the offered chat.
-// See mailedOffer for leaver.
-func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *wire.Link, leaver demes.AccountID) []byte {
+// handleOffer starts joining a chat to which a member of another shared chat has invited the user. It refuses if the
+// inviter is blocked or a stranger, or if the user has left or deleted the offered chat. See mailedOffer for leaver.
+func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *wire.Link, leaver demes.AccountID) error {
 	id := demes.ChatID(wire.HashOf(link.GetChat()))
 	r := a.chats.runner(id)
 	by := demes.AccountID(wire.HashOf(link.GetAccount()))
@@ -216,11 +215,14 @@ func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *
 	mayOffer := isKnown && shared < MaxBrought && !a.chats.consent.IsBlocked(by)
 	wasLeft := r != nil && !r.isLive() || a.chats.isDeleted(id)
 	if !mayOffer || wasLeft || a.chats.keeper {
-		return refusal(demes.CodeRefused)
+		return errPromptRefused
 	}
 	joins := a.joins.Load()
-	if joins == nil || a.recordChatRequest(id, by, joins) != nil || joins.AcceptOffer(ctx, link) != nil {
-		return refusal(demes.CodeTooMany)
+	if joins == nil {
+		return errPromptTooEarly
 	}
-	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
+	if err := a.recordChatRequest(id, by, joins); err != nil {
+		return err
+	}
+	return joins.AcceptOffer(ctx, link)
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -10,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -59,12 +61,27 @@ func (q *mailedQueue[T]) drain() []mailed[T] {
 	return queued
 }
 
+// handleEach passes the queued frames to handle. One that meets a storage error stays queued, because its sender does
+// not repeat it soon. The round is then unfinished, and so the chats store no position beyond its letter.
+func handleEach[T any](a *announcer, q *mailedQueue[T], handle func(from demes.DeviceID, body T) error) {
+	for _, one := range q.drain() {
+		err := handle(one.from, one.body)
+		if err != nil {
+			a.chats.log.Debug("a mailed frame has had no effect", "from", one.from.Short(), "err", err)
+		}
+		if journal.IsStorageError(err) {
+			q.add(one.from, one.body, math.MaxInt)
+			a.isUnfinished = true
+		}
+	}
+}
+
 // acceptMailedOffers starts joining each chat whose invitation arrived through a store-and-forward relay server.
 // No response is sent: the inviter sees only the resulting join request, if any.
 func (a *announcer) acceptMailedOffers(ctx context.Context) {
-	for _, offer := range a.chats.mailedOffers.drain() {
-		a.handleOffer(ctx, offer.from, offer.body.link, offer.body.leaver)
-	}
+	handleEach(a, &a.chats.mailedOffers, func(from demes.DeviceID, offer mailedOffer) error {
+		return a.handleOffer(ctx, from, offer.link, offer.leaver)
+	})
 }
 
 // Mail leaves an invite link for an account's devices on store-and-forward relay servers, so that the devices need

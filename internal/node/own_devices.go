@@ -63,9 +63,8 @@ func (cs *chats) joinInfoFor(ctx context.Context, id demes.ChatID, device demes.
 	return one
 }
 
-// handleOwnChat starts joining a chat at the prompting of another of the user's devices, and returns the encoded
-// response.
-func (a *announcer) handleOwnChat(ctx context.Context, from demes.DeviceID, one *wire.AddedChat) []byte {
+// handleOwnChat starts joining a chat at the prompting of another of the user's devices.
+func (a *announcer) handleOwnChat(ctx context.Context, from demes.DeviceID, one *wire.AddedChat) error {
 	wanted := slices.Contains(a.chats.devicesOf(a.chats.me.Account), from)
 	id := demes.ChatID(wire.HashOf(one.GetChat()))
 	if r := a.chats.runner(id); r != nil {
@@ -73,11 +72,11 @@ func (a *announcer) handleOwnChat(ctx context.Context, from demes.DeviceID, one 
 	}
 	joins := a.joins.Load()
 	if !wanted || joins == nil || a.chats.isDeleted(id) {
-		return refusal(demes.CodeRefused)
+		return errPromptRefused
 	}
 	if err := joins.Return(profile.NewReturn(one)); err != nil {
 		a.chats.log.Warn("a chat of another device cannot be joined", "err", err)
-		return refusal(demes.CodeTooMany)
+		return err
 	}
-	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
+	return nil
 }

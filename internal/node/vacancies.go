@@ -83,8 +83,8 @@ func (r *runner) vacancyFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat
 }
 
 // handleVacancy starts joining a chat when a peer reports a "vacancy": one of the user's devices was a member and
-// has been revoked, so this device may replace it. It returns the encoded response.
-func (a *announcer) handleVacancy(from demes.DeviceID, place *wire.AddedChat) []byte {
+// has been revoked, so this device may replace it.
+func (a *announcer) handleVacancy(from demes.DeviceID, place *wire.AddedChat) error {
 	// The peer must share another chat with this device. It cannot trick the user into a new chat, because the join
 	// succeeds only if the revoked device was a member.
 	joins := a.joins.Load()
@@ -92,12 +92,15 @@ func (a *announcer) handleVacancy(from demes.DeviceID, place *wire.AddedChat) []
 	id := demes.ChatID(wire.HashOf(place.GetChat()))
 	mayAccept := known && a.chats.mayBringChats(sender) && joins != nil && a.chats.hasRevokedOwn()
 	if !mayAccept || a.chats.runner(id) != nil || a.chats.isDeleted(id) {
-		return refusal(demes.CodeRefused)
+		return errPromptRefused
 	}
 	waiting, err := a.chats.returns.All()
+	if err != nil {
+		return err
+	}
 	waiting = slices.DeleteFunc(waiting, func(r profile.Return) bool { return !r.Offered })
-	if err != nil || len(waiting) >= MaxBrought || a.chats.checkCanAdd() != nil {
-		return refusal(demes.CodeTooMany)
+	if len(waiting) >= MaxBrought || a.chats.checkCanAdd() != nil {
+		return errPromptTooEarly
 	}
 	one := profile.NewReturn(place)
 	one.Offered = true
@@ -106,9 +109,9 @@ func (a *announcer) handleVacancy(from demes.DeviceID, place *wire.AddedChat) []
 	}
 	if err := joins.Return(one); err != nil {
 		a.chats.log.Warn("a chat of a revoked device cannot be joined", "err", err)
-		return refusal(demes.CodeTooMany)
+		return err
 	}
-	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
+	return nil
 }
 
 // hasRevokedOwn reports whether this account has revoked a device.

@@ -21,9 +21,7 @@ func (v vacancy) topic() string { return "place " + v.chat.String() }
 // exchangeVacanciesByMail takes the places that were offered by mail. It mails each open vacancy through another
 // chat, until the device has joined.
 func (a *announcer) exchangeVacanciesByMail(ctx context.Context) {
-	for _, one := range a.chats.mailedPlaces.drain() {
-		a.handleVacancy(one.from, one.body)
-	}
+	handleEach(a, &a.chats.mailedPlaces, a.handleVacancy)
 	seen := a.chats.mailableVacancies()
 	// A vacancy must last for two rounds, because the entry that fills it may be on its way to this device.
 	open := maps.Clone(seen)

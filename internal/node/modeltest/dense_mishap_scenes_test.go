@@ -1,8 +1,11 @@
 package modeltest
 
 import (
+	"fmt"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes"
 )
 
 func (o outing) despite(m mishap) outing {
@@ -44,6 +47,45 @@ func TestDenseMailedFileOutlastsAFullDisk(t *testing.T) {
 		for operation := 1; operation <= 30; operation += 2 {
 			w.goOut(after(time.Hour, ben), w.sendFile)
 			w.goOut(after(time.Hour, ana).despite(mishap{operation: operation, fullFor: briefly}), nil)
+		}
+	})
+}
+
+// Cy writes to Ana for the first time, and does not come again. Ana's disk fills at some operation of her only visit.
+func TestDenseFirstPrivateMessageOutlastsAFullDisk(t *testing.T) {
+	setup := mailSetup{hasServer: true, linksBrowsers: true, bySetupLink: true, joinsByMail: true, browser: "Ben1 Ana1 Cy1 Di1"}
+	for _, operation := range []int{1, 5, 21} {
+		t.Run(fmt.Sprint(operation), func(t *testing.T) {
+			denseScene(t, setup, func(w *denseWorld, _, ana, cy, _ *visitor) {
+				w.goOut(after(time.Hour, ana, cy), func(v *visitor) { w.must(v.ServerRequests().Answer(w.chat, true)) })
+				var text *item
+				w.goOut(after(time.Hour, cy), func(*visitor) {
+					chat := w.chatID(cy.Message(ctx, "", []demes.AccountID{ana.owner.account}))
+					text = w.write(cy, chat, 20)
+					text.audience = append(text.audience, ana.owner)
+				})
+				w.goOut(after(time.Hour, ana).despite(mishap{operation: operation, fullFor: briefly}), nil)
+				if !ana.has(text) {
+					w.flag(ruleClose, ana, "lacks %s", w.describeItem(text))
+				}
+			})
+		})
+	}
+}
+
+// Each invitation is for a new chat. Ana's disk fills at each operation with which she stores it.
+func TestDenseMailedInvitationOutlastsAFullDisk(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, _, ana, cy, _ *visitor) {
+		for operation := 1; operation <= 10; operation++ {
+			w.goOut(after(time.Hour, cy), func(*visitor) {
+				w.must(errorOf(cy.Message(ctx, fmt.Sprint("Geese ", operation), []demes.AccountID{ana.owner.account})))
+			})
+			w.goOut(after(time.Hour, ana).despite(mishap{operation: operation, fullFor: briefly}), func(*visitor) {
+				w.pass(time.Minute)
+				if count := len(ana.WaitingJoins(ctx)) + len(ana.chats()) - 1; count != operation {
+					w.flag(ruleWelcome, ana, "has %d of %d invitations", count, operation)
+				}
+			})
 		}
 	})
 }
