@@ -106,8 +106,8 @@ func (s *sentFiles) forgetEndedDebts(b *journal.Batch) {
 	}
 }
 
-// hasSoleCopy reports whether a reader could get a file of a message up to some age only from this device. A photo's
-// reduced copy stands in for it.
+// hasSoleCopy reports whether a reader could get a file of a message up to some age only from the user's devices. A
+// photo's reduced copy stands in for it.
 func (r *runner) hasSoleCopy(maxAge time.Duration) bool {
 	if r.drive == nil {
 		return false
@@ -122,17 +122,28 @@ func (r *runner) hasSoleCopy(maxAge time.Duration) bool {
 		if !isSigned {
 			return r.drive.HasReader(r.id, replicate.Debt{Until: time.Now().Add(maxAge)})
 		}
+		age := maxAge
+		if one.Event.Device != r.me.Device {
+			age = min(maxAge, maxLeaveDelay) // this device may never learn who has fetched it
+		}
 		hasStandIn := slices.ContainsFunc(wire.FilesIn(entry.Event.Plain), func(f *wire.File) bool {
 			return wire.HashOf(f.GetId()) == one.File && wire.Reduced(f) != nil && !isSole[wire.HashOf(f.GetReducedId())]
 		})
-		return !hasStandIn && entry.Void == "" && r.drive.HasReader(r.id, debtOf(entry, maxAge))
+		return !hasStandIn && entry.Void == "" && r.drive.HasReader(r.id, debtOf(entry, age))
 	})
 }
 
-// reviewLeave holds back the user's leave while a recent file has not left this device. Nobody could fetch it afterwards.
-func (r *runner) reviewLeave() {
+// reviewLeave holds back the user's leave while a recent file has not left their devices. The leave takes all of them
+// out, so nobody could fetch it afterwards. hasNewInput means that this turn may bring messages which the drive does
+// not know yet.
+func (r *runner) reviewLeave(hasNewInput bool) {
 	r.awaitedFiles = nil
 	if r.drive == nil || !r.chat.Outbox().HasUnsignedLeave() {
+		return
+	}
+	if hasNewInput || r.inDrive.Load() == nil {
+		r.chat.Outbox().HoldLeave(true)
+		r.inbox.wake() // the next turn decides
 		return
 	}
 	changes := r.drive.Changes()

@@ -171,25 +171,46 @@ func (d *Drive) OwnOwedFiles(chat demes.ChatID) map[demes.Hash]int64 {
 	return sizes
 }
 
-// SoleCopies returns the files of this device's own messages in a chat that no other device holds, and that the mailbox lacks.
+// SoleCopies returns the files of this account's messages in a chat that its devices may take along when they leave:
+// no other person or keeper is known to hold them, and the mailbox lacks them.
 func (d *Drive) SoleCopies(chat demes.ChatID) (all []Reference) {
-	in := d.withReachable(chat)
+	in := d.Network.Chat(chat)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for id, f := range d.files {
 		event, isIn := d.messageOf(f, chat)
-		status, isListed := d.mailed[chat][id]
-		isPosted := isListed && status.Waits == ""
-		if !isIn || event.Device != d.Self || isPosted {
+		isOwn := event.Device == d.Self || in.isOwnPeer(event.Device)
+		if !isIn || !isOwn || d.mailed[chat][id].IsPosted {
 			continue
 		}
-		copies := d.countCopies(in, chat, id)
-		isOnlyHere := copies.Here && copies.Members+copies.Keepers == 1
-		if isOnlyHere && d.isLacked(in, Message{chat, event}, f, Debt{}) {
-			all = append(all, Reference{Message{chat, event}, id})
+		m := Message{chat, event}
+		if d.isOnlyOnOwnDevices(in, m, id) && d.isLacked(in, m, f, Debt{}) {
+			all = append(all, Reference{m, id})
 		}
 	}
 	return all
+}
+
+// isOwnPeer reports whether a device is another one of this account.
+func (in Chat) isOwnPeer(device demes.DeviceID) bool {
+	peer, isPeer := in.Peers[device]
+	return isPeer && !peer.Keeper && peer.Account == in.Mine
+}
+
+// isOnlyOnOwnDevices reports whether a device of this account may hold a file, and no other is known to. Another
+// device is presumed to hold the files of its own messages. d.mu must be held.
+func (d *Drive) isOnlyOnOwnDevices(in Chat, m Message, id demes.Hash) bool {
+	mayBeHeld := d.Blobs.Has(id) || m.Event.Device != d.Self
+	for device := range in.Peers {
+		if !d.holds(source{device, m.Chat}, id) {
+			continue
+		}
+		if !in.isOwnPeer(device) {
+			return false
+		}
+		mayBeHeld = true
+	}
+	return mayBeHeld
 }
 
 // HasReader reports whether a debt has not ended, and another device of a chat may read its message.

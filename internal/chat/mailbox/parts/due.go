@@ -196,15 +196,25 @@ func (m *Planner) needsRequest(f dueFile, r fileRecord) bool {
 	return !m.Drive.Has(f.Original) && !m.Drive.HasSource(f.ID)
 }
 
-// postStatus returns what each of this device's small files waits for. It
+// isPosted reports whether this device has posted or read every part of a file.
+func (m *Planner) isPosted(f File) bool {
+	o := m.origins[f.ID]
+	if !f.Here || !m.travels(o) {
+		return false
+	}
+	parts := m.get(f.ID).parts()[:chunks.Count(o.Size)]
+	return !slices.ContainsFunc(parts, func(p partRecord) bool { return p.Posted == 0 })
+}
+
+// postStatus returns what each of this account's small files waits for. It
 // also lists the missing files that do not come by mail. Nobody waits for a repetition.
 func (m *Planner) postStatus(files []File, a agenda) map[demes.Hash]Progress {
 	status := map[demes.Hash]Progress{}
 	for _, f := range files {
 		if m.needsConnection(f, m.origins[f.ID]) {
 			status[f.ID] = Progress{Waits: demes.WaitsForConnection}
-		} else if f.Message.Device == m.self {
-			status[f.ID] = Progress{}
+		} else if f.MayBeOwn || f.Message.Device == m.self {
+			status[f.ID] = Progress{IsPosted: m.isPosted(f)}
 		}
 	}
 	days := forecast{today: m.Budget.Left(false), tomorrow: m.DailyBytes}

@@ -45,6 +45,8 @@ type File struct {
 type Progress struct {
 	Waits   demes.FileWait
 	Percent int // of its bytes, which the mailbox has; 0 unless some wait to be posted
+
+	IsPosted bool // the mailbox has had all its parts; only for a file of this account
 }
 
 // Outcome says what a Drive has done with a part.
