@@ -20,7 +20,7 @@ const (
 	linkFirstDelay = 2_000
 	// maxLeads bounds the leads, and the expulsions that wait to be judged.
 	maxLeads = 4
-	// lonelyAfter is how long no member must have written before a pointer of an unknown device counts, in ms.
+	// lonelyAfter is how long the voters must have been silent before a pointer of an unknown device counts, in ms.
 	lonelyAfter = wire.WeekMs
 )
 
@@ -107,13 +107,26 @@ func (m *Mailbox) correctRelays(from demes.DeviceID, info *wire.Mailbox) {
 // later, or a former member with a new key. So it displaces no lead, and brings no new relay.
 func (m *Mailbox) mayFollowStranger(info *wire.Mailbox) bool {
 	k := &m.stored
-	for _, r := range k.Recipients {
-		if m.wall()-r.WroteAt < lonelyAfter {
+	known := union(k.lastOpen().Relays, m.sparesFor(k.lastOpen()))
+	isNew := func(relay string) bool { // a server's pass changes with each removal
+		return !slices.ContainsFunc(known, func(old string) bool { return wire.WithoutPass(old) == wire.WithoutPass(relay) })
+	}
+	namesNewRelay := slices.ContainsFunc(union(info.GetRelays(), info.GetSpares()), isNew)
+	return m.isLonely() && len(k.Leads) < maxLeads && !namesNewRelay
+}
+
+// isLonely reports whether nobody has written lately who would know of a later box. That takes a voter: the other
+// members may be as far behind as this device. An only voter can have missed only a continuation, which anybody may know.
+func (m *Mailbox) isLonely() bool {
+	state := m.facts.State()
+	isOnlyVoter := slices.Equal(state.Council, []demes.DeviceID{m.facts.Self()})
+	for d, r := range m.stored.Recipients {
+		wouldKnow := isOnlyVoter || state.Votes(d)
+		if wouldKnow && m.wall()-r.WroteAt < lonelyAfter {
 			return false
 		}
 	}
-	known := union(k.lastOpen().Relays, m.sparesFor(k.lastOpen()))
-	return len(k.Leads) < maxLeads && len(union(known, info.GetRelays(), info.GetSpares())) == len(known)
+	return true
 }
 
 func (m *Mailbox) leadsChanged() {

@@ -325,7 +325,7 @@ func (m *Mailbox) publishStatus() {
 	}
 	m.status.SetMail(session.Mail{
 		On: phase.shows() == showsOn, Open: m.read && phase.shows() == showsOn, First: own.First, Last: own.Last,
-		Rejoining: len(m.rejoins.keyless) > 0, HoldMs: m.joinBoxes.Hold(),
+		Rejoining: len(m.rejoins.keyless) > 0, HasLead: len(m.stored.Leads) > 0, HoldMs: m.joinBoxes.Hold(),
 	})
 }
 

@@ -44,6 +44,7 @@ type Mail struct {
 	Open        bool   // the mailbox has been read to its end and accepts letters
 	First, Last uint64 // range of this device's event sequence numbers stored at a relay
 	Rejoining   bool   // a member without keys has asked for help in a letter of this run
+	HasLead     bool   // a pointer names a box that the log has not reached
 	HoldMs      int64  // log time should not pass this Unix time yet, for a guest who asked in time; 0: none waits
 }
 

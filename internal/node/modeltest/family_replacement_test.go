@@ -100,6 +100,23 @@ func (f *familyWorld) loseAdmins(ben, ana, cy *phone) {
 	f.visitInRounds(2)
 }
 
+// Only Ben's new phone knows the box that has followed Cy's removal. Ana and Di know neither, but hear from each other.
+func TestMembersWhoAreEquallyBehindFollowTheVotersNewPhone(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		f.visit(ana, func() { f.remove(ana.visitor, cy.visitor) })
+		f.followPushes()
+		f.pass(noteLife)
+		newBen, _ := f.moveToNewPhone(ben)
+		f.pass(2 * day)
+		f.finish(f.beginReplacement(ana))
+		f.requireServer(f.chat, newBen, ana, di)
+		if line := ana.lastChats[f.chat].Generation; line != 0 {
+			f.fatalf("Ana has continued in line %d, although Ben's new phone has the vote", line)
+		}
+	})
+}
+
 func TestAMemberReplacesALostServer(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
