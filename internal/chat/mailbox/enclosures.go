@@ -55,13 +55,20 @@ func (m *Mailbox) welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 // unawareWindow is how many entries after a join writtenUnawareOf reads. The guest requests later contents itself.
 const unawareWindow = 128
 
-// writtenUnawareOf returns the events that have settled after the join at an index, although their authors had not
-// seen it. They are encrypted for an epoch that the guest has no keys of.
+// writtenUnawareOf returns the events that follow the join at an index, settled or pending, although their authors had
+// not seen it. They are encrypted for an epoch that the guest has no keys of.
 func (m *Mailbox) writtenUnawareOf(index uint64) (refs []*wire.EventRef) {
-	for entry := range m.entries(index+1, min(index+unawareWindow, m.facts.State().Head.Index)) {
-		if e := entry.Event; e != nil && e.Kind.HasContent() && e.Seen.Index < index {
+	add := func(e *demes.Event) {
+		isUnaware := e != nil && e.Kind.HasContent() && e.Seen.Index < index
+		if isUnaware && len(refs) < maxRequested {
 			refs = append(refs, wire.PutRef(e.ID))
 		}
+	}
+	for entry := range m.entries(index+1, min(index+unawareWindow, m.facts.State().Head.Index)) {
+		add(entry.Event)
+	}
+	for _, e := range m.facts.Pending().InOrder() {
+		add(e)
 	}
 	return refs
 }
