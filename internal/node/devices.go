@@ -284,6 +284,7 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 			return nil, nil
 		}
 		contacts := r.linkContacts(c, maxContacts)
+		contacts = append(contacts, requestedContacts(c, maxContacts-len(contacts))...)
 		for _, one := range contacts {
 			d := wire.Device(one.GetDevice())
 			member := c.Facts().State().Members[d]
@@ -305,6 +306,22 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 		}
 		return added, nil
 	})
+}
+
+// requestedContacts returns up to limit other members who have not accepted a chat with a mailbox. They have no
+// addresses, but may be the only ones left to post a welcome.
+func requestedContacts(c *chat.Chat, limit int) (contacts []*wire.Contact) {
+	if len(c.Mailbox().Relays()) == 0 {
+		return nil
+	}
+	members := c.Facts().State().Members
+	for _, d := range demes.SortedDevices(members) {
+		mayWelcome := members[d].IsRequested() && !c.Roster().IsOut(d) && d != c.Facts().Self()
+		if mayWelcome && len(contacts) < limit {
+			contacts = append(contacts, &wire.Contact{Device: d[:]})
+		}
+	}
+	return contacts
 }
 
 // storedJoinInfo reads a stopped chat's id, title and member addresses from the store, so that another of the

@@ -58,6 +58,21 @@ func (f *familyWorld) beginMove(old *phone) undertaking {
 	return f.inheritsTexts(p, old)
 }
 
+// Cy has left her new group, which nobody else has accepted. Only Di can welcome Ana's new phone there.
+func TestANewPhoneIsWelcomedByAMemberWhoHasNotAccepted(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, _ *phone) {
+		c := f.startAnew(cy, func() *phone { return ben })
+		f.finish(c.undertaking)
+		f.returnToOldGroup()
+		newAna, _ := f.moveToNewPhone(ana)
+		f.visitInRounds(3)
+		if _, isIn := newAna.lastChats[c.chat]; !isIn {
+			f.fatalf("Ana's new phone shows %s", newAna.lastScreen)
+		}
+	})
+}
+
 func TestAMoveBringsTheWordsTheHistoryAndTheVote(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, _, _ *phone) {
