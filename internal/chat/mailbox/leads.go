@@ -120,9 +120,10 @@ func (m *Mailbox) mayFollowStranger(info *wire.Mailbox) bool {
 func (m *Mailbox) isLonely() bool {
 	state := m.facts.State()
 	isOnlyVoter := slices.Equal(state.Council, []demes.DeviceID{m.facts.Self()})
+	since := max(m.wall()-lonelyAfter, m.stored.LostAt) // a later letter may be among those that the relays have lost
 	for d, r := range m.stored.Recipients {
 		wouldKnow := isOnlyVoter || state.Votes(d)
-		if wouldKnow && m.wall()-r.WroteAt < lonelyAfter {
+		if wouldKnow && r.WroteAt > since {
 			return false
 		}
 	}

@@ -73,6 +73,7 @@ func (m *Mailbox) checkLastLetter() {
 	if m.inbox.lastOwn < m.stored.Last && !hasExpired {
 		m.inbox.mayHaveMissed = m.inbox.mayHaveMissed || m.awaitsResend()
 		m.stored.ResendAt, m.stored.Asked = 0, nil // its requests are gone too
+		m.stored.LostAt = m.wall()
 		m.repostUnacknowledged()
 	}
 }

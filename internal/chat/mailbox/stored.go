@@ -67,6 +67,8 @@ type storedState struct {
 	Resend   uint64 // ID of this device's unanswered resend request; 0: none
 	ResendAt int64  // Unix ms when that request was made
 
+	LostAt int64 `json:",omitempty"` // Unix ms when it last found that the relays had lost letters
+
 	Seed    []byte // of the key in this device's enclosure request; nil: no response is awaited
 	Asked   []byte // hash of what it requested
 	AskedAt int64  // Unix ms

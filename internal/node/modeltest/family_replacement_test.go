@@ -117,6 +117,19 @@ func TestMembersWhoAreEquallyBehindFollowTheVotersNewPhone(t *testing.T) {
 	})
 }
 
+// Cy and Di have heard from Ben's old phone this week. His later letters, which lead to the new phones, are lost.
+func TestMembersWhoMissedTwoMovesCatchUpAtANewServer(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		newBen, _ := f.moveToNewPhone(ben)
+		f.moveToNewPhone(ana)
+		f.followPushes()
+		f.pass(3 * day)
+		f.finish(f.beginReplacement(di))
+		f.requireServer(f.chat, newBen, cy, di)
+	})
+}
+
 func TestAMemberReplacesALostServer(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
