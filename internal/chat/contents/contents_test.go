@@ -211,3 +211,20 @@ func TestContentsAreAskedForAgainOnANewConnection(t *testing.T) {
 		t.Error("the contents are not asked for on the new connection")
 	}
 }
+
+func TestAnEditWithoutItsOriginalIsMarkedAsIncomplete(t *testing.T) {
+	s := sessiontest.Chat(t, 3)
+	ann, cy := s.A[0], s.A[2]
+	helper, lost := newReader(s, s.A[1], true), newReader(s, cy, false)
+	id := say(s, ann, &wire.MessageContent{Text: "at 5"})
+	edit := say(s, ann, &wire.MessageContent{Amend: &wire.Amend{Target: wire.PutRef(id), Kind: &wire.Amend_Edit{Edit: "at 6"}}})
+	helper.CatchUp()
+	lost.CatchUp()
+	for _, supplied := range []demes.EventID{edit, id} {
+		refs := []*wire.EventRef{wire.PutRef(supplied)}
+		lost.contents.Fetcher().StoreSupplied(ann.ID, helper.contents.Fetcher().Supply(cy.ID, refs, wire.MaxBatch))
+		if v := lost.shows(t, id); v.Text != "at 6" || v.StateMissing != (supplied == edit) {
+			t.Errorf("after %s has come: got %q, state missing: %v", supplied, v.Text, v.StateMissing)
+		}
+	}
+}

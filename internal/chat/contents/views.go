@@ -285,6 +285,8 @@ func (vs *Views) showAmends(v *demes.MessageView, amends []amend) {
 				continue // people have answered it as it was
 			}
 			at := session.TimeOf(about.Event.SentAt)
+			lacksOriginal := v.Problem != nil && v.Problem.Code == demes.CodeNoKeys // which may have files
+			v.StateMissing = v.StateMissing || lacksOriginal
 			v.Text, v.EditedAt, v.Problem = kind.Edit, &at, nil
 			if v.Text == wire.NoCaption && len(v.Files) > 0 {
 				v.Text = ""

@@ -131,6 +131,10 @@ func (w *denseWorld) receipts(v *visitor, it *item, m demes.MessageView) map[*pe
 
 // judgeContent checks a file that a device says is here.
 func (w *denseWorld) judgeContent(v *visitor, it *item, m demes.MessageView) {
+	if len(m.Files) == 0 {
+		w.flag(ruleFile, v, "shows %s without it: %+v", w.describeItem(it), m)
+		return
+	}
 	id, err := demes.ParseHash(m.Files[0].ID)
 	w.must(err)
 	var content []byte

@@ -257,7 +257,8 @@ func (w *denseWorld) recordShown(v *visitor, it *item, m demes.MessageView) {
 	if m.Position != nil && v.owner != it.author.owner && it.settledAt.IsZero() {
 		it.settledAt = time.Now()
 	}
-	if v.has(it) || it.kind == kindFile && !hasWhole(m) {
+	isOnlyItsEdit := m.StateMissing && len(m.Files) == 0
+	if v.has(it) || it.kind == kindFile && (!hasWhole(m) || isOnlyItsEdit) {
 		return
 	}
 	v.gotAt[it] = time.Now()
