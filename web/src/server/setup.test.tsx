@@ -3,7 +3,7 @@ import type { ReactNode } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import type { NetworkSettings } from '../api/types'
-import { askAboutHomeServer } from '../state/homeServer'
+import { askAboutHomeServer, mayGetHomeServer } from '../state/homeServer'
 import { draw } from '../testing/draw'
 import { chat, member, node } from '../testing/samples'
 import { SetupDialog } from '../webapp/SetupDialog'
@@ -35,6 +35,17 @@ it.each([['Use this server', 1], ['Not for this chat', 0]])('says what the serve
   await press(label)
   expect(await asked).toBe(true)
   expect(api.answerHomeServer).toHaveBeenCalledTimes(stored)
+})
+
+it('asks about the server also before the node has told its network settings', async () => {
+  const { session } = draw(<HomeServerQuestion />, { type: 'opened', node, chats: [FAMILY], asOf: 0, at: 0 })
+  const api: Partial<Api> = { homeServer: async () => ({ server: { ...SERVER, chat: FAMILY.id, title: 'Family' } }) }
+  vi.spyOn(session, 'api', 'get').mockReturnValue(api as Api)
+  expect(mayGetHomeServer(session.store.get(), '', ['acc-bob'])).toBe(true)
+  const asked = askAboutHomeServer(session)
+  await screen.findByRole('dialog')
+  await press('Not for this chat')
+  expect(await asked).toBe(true)
 })
 
 it('names the server of a pasted link before it adds it', async () => {

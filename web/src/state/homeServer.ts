@@ -13,8 +13,14 @@ export const homeQuestion = shared<{ server: HomeServer; answer: (given: HomeAns
 /** The user has unticked the server in the dialog for a new chat. */
 export const skipsHomeServer = shared(false)
 
+/** The last screen, which the browser app shows before its node runs, has no network settings. Only the node can tell then. */
+function mayHaveHomeServer(state: State): boolean {
+  if (state.network !== null) return usesOwnMailbox(state)
+  return Object.values(state.rooms).some(({ chat }) => chat.own_mailbox === true)
+}
+
 export async function loadHomeServer(session: Session): Promise<HomeServer | null> {
-  return usesOwnMailbox(session.store.get()) ? ((await session.api.homeServer()).server ?? null) : null
+  return mayHaveHomeServer(session.store.get()) ? ((await session.api.homeServer()).server ?? null) : null
 }
 
 function isUntitledWith(chat: Chat, people: readonly string[]): boolean {
@@ -25,7 +31,7 @@ function isUntitledWith(chat: Chat, people: readonly string[]): boolean {
 /** Reports whether the user may have a home server, and the node would create this chat rather than open one that exists. */
 export function mayGetHomeServer(state: State, title: string, people: readonly string[]): boolean {
   const exists = title === '' && Object.values(state.rooms).some(({ chat }) => isUntitledWith(chat, people))
-  return !exists && usesOwnMailbox(state)
+  return !exists && mayHaveHomeServer(state)
 }
 
 /** Asks about the server if the user has not answered yet. Returns false if no chat is to be started. */
