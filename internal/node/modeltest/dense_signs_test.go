@@ -113,7 +113,7 @@ func (w *denseWorld) judgeTicks(v *visitor, shown map[string]demes.MessageView) 
 
 // mayHaveUnseen reports whether a device may have had an item while the judge could not look.
 func (w *denseWorld) mayHaveUnseen(v *visitor, it *item) bool {
-	return v.isUnseen || w.isOut(v.owner) && it.chat == w.chat
+	return v.isUnseen || v.hasDeletedLate && w.hasDeleted(v, it) || w.isOut(v.owner) && it.chat == w.chat
 }
 
 func (w *denseWorld) receipts(v *visitor, it *item, m demes.MessageView) map[*person]demes.ReceiptState {

@@ -18,9 +18,19 @@ func (w *denseWorld) deleteHere(v *visitor) {
 			continue
 		}
 		id := w.eventID(demes.MessageView{ID: it.id})
-		v.deletedHere[it.id] = w.request(v, "deletes "+it.word+" here", func() error { return v.DeleteHere(ctx, w.chat, id) })
+		v.deletedHere[it.id] = w.requestDeletion(v, "deletes "+it.word+" here", func() error { return v.DeleteHere(ctx, w.chat, id) })
 		return
 	}
+}
+
+// requestDeletion is request for a local deletion. If that fails on a full disk, it hides its messages at once, and takes
+// effect for their files only when it is persisted. A file that arrives in between is confirmed, and never shown.
+func (w *denseWorld) requestDeletion(v *visitor, what string, call func() error) bool {
+	return w.request(v, what, func() error {
+		err := call()
+		v.hasDeletedLate = v.hasDeletedLate || errors.Is(err, &demes.Error{Code: demes.CodeStorageFull})
+		return err
+	})
 }
 
 // sendAndTidyUp sends a file, and deletes it here at once.
@@ -37,7 +47,7 @@ func (w *denseWorld) clearHistory(v *visitor) {
 		w.observe(v)
 		return v.ClearHistory(ctx, w.chat)
 	}
-	if !w.request(v, "clears the history", clearShown) {
+	if !w.requestDeletion(v, "clears the history", clearShown) {
 		return
 	}
 	for _, it := range w.items {

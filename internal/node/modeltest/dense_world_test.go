@@ -44,24 +44,25 @@ type denseWorld struct {
 // visitor is a device, and what its user has seen on it.
 type visitor struct {
 	*device
-	mishap        mishap    // of its present visit
-	link          string    // that its user has been given, and has yet to open
-	invitedAt     time.Time // zero: it was there from the beginning
-	openedAt      time.Time // when it first tried to open a link
-	sleptAt       time.Time // zero: its lid is open
-	joinedAt      map[demes.ChatID]time.Time
-	gotAt         map[*item]time.Time
-	listed        map[string]bool // the ids of all messages that it has shown, readable or not
-	deletedHere   map[string]bool // the ids of the group's messages that its user has deleted on it
-	stays         []stay
-	visitEnds     []time.Time // of all visits
-	wasHost       bool        // at the end of its last visit
-	isUnseen      bool        // it was killed before the judge saw what it had, or is loading a history
-	isRejected    bool        // it says that its link has failed or expired
-	isAdmitted    bool        // a member has listed it in the group
-	missedWelcome bool        // when it first said so, it was not admitted, or the relay had nothing from a member
-	hasNewLink    bool        // after that
-	debt          string      // something that it was owed and lacked at its last visit
+	mishap         mishap    // of its present visit
+	link           string    // that its user has been given, and has yet to open
+	invitedAt      time.Time // zero: it was there from the beginning
+	openedAt       time.Time // when it first tried to open a link
+	sleptAt        time.Time // zero: its lid is open
+	joinedAt       map[demes.ChatID]time.Time
+	gotAt          map[*item]time.Time
+	listed         map[string]bool // the ids of all messages that it has shown, readable or not
+	hasDeletedLate bool            // see requestDeletion
+	deletedHere    map[string]bool // the ids of the group's messages that its user has deleted on it
+	stays          []stay
+	visitEnds      []time.Time // of all visits
+	wasHost        bool        // at the end of its last visit
+	isUnseen       bool        // it was killed before the judge saw what it had, or is loading a history
+	isRejected     bool        // it says that its link has failed or expired
+	isAdmitted     bool        // a member has listed it in the group
+	missedWelcome  bool        // when it first said so, it was not admitted, or the relay had nothing from a member
+	hasNewLink     bool        // after that
+	debt           string      // something that it was owed and lacked at its last visit
 }
 
 // stay is a visit at which the relay worked, and whose user stayed for as long as DeMes asked.
