@@ -47,7 +47,6 @@ func (of *originFinder) find(f parts.File) parts.Origin {
 	}
 	self := facts.State().Members[facts.Self()]
 	o.IsHistory = self == nil || o.SentAt < timing.Wall(self.SinceMs)
-	o.IsOut = f.Message.Device != facts.Self() || facts.Mail().Has(f.Message.Seq) || v.HeldBy > 1
 	if v.Mine {
 		o.Audience = of.readersOf(cmp.Or(entry.Index, facts.State().Head.Index))
 		of.markAddressees(o.Audience, v.Position)
@@ -55,9 +54,13 @@ func (of *originFinder) find(f parts.File) parts.Origin {
 	if f.Message.Device == facts.Self() {
 		o.Readers = o.Audience
 	}
+	isSpread := v.HeldBy > 1
 	for _, reader := range o.Readers {
-		o.IsOut = o.IsOut || reader.Joined != 0
+		isSpread = isSpread || reader.Joined != 0
 	}
+	// A reader who finds a chunk before its message does not store it.
+	isPosted := facts.Mail().Has(f.Message.Seq)
+	o.IsOut = f.Message.Device != facts.Self() || isPosted || isSpread && !of.mailbox.HasUnpostedNews()
 	return o
 }
 

@@ -98,6 +98,21 @@ func TestDenseFileIsPostedAlthoughAMemberHasFetchedIt(t *testing.T) {
 	})
 }
 
+// Di would pass a chunk whose message is not in the mailbox, and have to ask for it at a further visit.
+func TestDenseFileIsNotPostedBeforeItsMessage(t *testing.T) {
+	denseScene(t, mailSetup{meets: true}, func(w *denseWorld, ben, _, cy, di *visitor) {
+		w.goOut(outing{pause: day, present: []*visitor{cy, ben}, ending: killedPosting}, func(v *visitor) {
+			if v == cy {
+				w.sendFile(cy)
+				w.pass(900 * time.Millisecond)
+			}
+		})
+		for _, v := range []*visitor{di, cy, di} {
+			w.goOut(after(day, v), nil)
+		}
+	})
+}
+
 // sendLargeFile sends one that only a link carries.
 func (w *denseWorld) sendLargeFile(v *visitor) (id demes.EventID, content []byte) {
 	content = noise(demes.MaxMailedInParts + 1)

@@ -19,7 +19,7 @@ type Lookup struct {
 // Origin is what the chat says about the message of a file.
 type Origin struct {
 	IsListed   bool // the message is readable and has the file: it is not deleted, expired or void
-	IsOut      bool // a relay or another device has the message, or it goes to a guest with the history
+	IsOut      bool // a relay has the message. Or none is to get it, and another device has it or a guest gets it with the history
 	HasReduced bool // a reduced copy travels in the file's place
 	IsImport   bool
 	IsHistory  bool // the message is older than this device's membership
