@@ -36,6 +36,10 @@ var notOwed = []struct {
 		return it.chat != w.chat && w.isOut(it.author.owner) && !v.hasJoined(it.chat) && !mustArrive
 	}},
 	{"guide.md: its user has deleted it on this device", (*denseWorld).hasDeleted},
+	{"further-limits.md: a new device gets only what some member still has", func(w *denseWorld, v *visitor, it *item) bool {
+		mayPassOn := func(other *visitor) bool { return !w.isOut(other.owner) && !w.hasDeleted(other, it) }
+		return it.chat == w.chat && !slices.Contains(it.known, v) && !slices.ContainsFunc(it.known, mayPassOn)
+	}},
 	{"guide.md: only admins post", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayBeBarred(it) }},
 	{"guide.md: it may have arrived, and disappeared since", func(w *denseWorld, v *visitor, it *item) bool {
 		isAfterWriting := func(at time.Time) bool {

@@ -101,7 +101,10 @@ func (w *denseWorld) judgeTicks(v *visitor, shown map[string]demes.MessageView) 
 			w.flag(ruleTick, v, "shows %s as sent, and no other device has it", w.describeItem(it))
 		}
 		for p, state := range w.receipts(v, it, m) {
-			mayHave := func(reader *visitor) bool { return reader.has(it) || w.mayHaveUnseen(reader, it) }
+			mayHave := func(reader *visitor) bool {
+				isDeletedUnopened := it.kind == kindText && reader.listed[it.id] && w.hasDeleted(reader, it) // further-limits.md
+				return reader.has(it) || isDeletedUnopened || w.mayHaveUnseen(reader, it)
+			}
 			mayHaveRead := func(r readMark) bool { return r.by == p && r.chat == it.chat && !r.at.Before(it.writtenAt) }
 			isFalse := isDelivered(state) && !slices.ContainsFunc(w.devicesOf(p), mayHave)
 			if isFalse || state == demes.ReceiptRead && !slices.ContainsFunc(w.readMarks, mayHaveRead) {
