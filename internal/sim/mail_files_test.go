@@ -59,7 +59,7 @@ func (f *mailedFile) wantSilence(nodes ...*Node) {
 
 func TestAFileReachesThoseWhoNeverMeetItsAuthor(t *testing.T) {
 	f := withMailedFile(t)
-	if status := f.relay.driveOf(f.founder).status[f.id]; status != (parts.Progress{}) {
+	if status := f.relay.driveOf(f.founder).status[f.id]; status != (parts.Progress{IsPosted: true}) {
 		t.Errorf("the author is told that the file waits: %+v", status)
 	}
 	f.wantFile(f.prompt)
