@@ -146,7 +146,8 @@ func (fr *Fetcher) revealable(id demes.EventID, to demes.DeviceID) *demes.Event 
 		// Withhold another device's uncommitted event unless every current member has its keys: its author may
 		// know that the requester was removed.
 		header, err := keys.Inspect(e.Payload)
-		sameKeys := err == nil && header.Epoch == state.Epoch && header.Epoch != 0 && !header.IsRestricted
+		isForAll := err == nil && header.Epoch != 0 && !header.IsRestricted
+		sameKeys := isForAll && header.Epoch == state.Epoch
 		if id.Device == fr.facts.Self() || sameKeys && e.Seen.Line == state.Head.Line {
 			return e
 		}

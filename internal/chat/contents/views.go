@@ -263,8 +263,9 @@ func voidProblem(reason string) *demes.ProblemView {
 // showRefused marks the user's own message as failed if it was committed while only admins could post, or is pending
 // while only they can. Other devices hide such a message.
 func (vs *Views) showRefused(v *demes.MessageView, e *demes.Event, index uint64) {
+	isOwnShown := v.Mine && !v.Deleted
 	isInLog := index != 0 || vs.facts.Pending().Get(e.ID) != nil
-	if v.Mine && !v.Deleted && isInLog && !vs.metadata.MayPost(e.ID.Device, index) {
+	if isOwnShown && isInLog && !vs.metadata.MayPost(e.ID.Device, index) {
 		v.State, v.Problem = demes.StateFailed, outbox.AdminsPostProblem().View()
 	}
 }

@@ -60,7 +60,9 @@ func (of *originFinder) find(f parts.File) parts.Origin {
 	}
 	// A reader who finds a chunk before its message does not store it.
 	isPosted := facts.Mail().Has(f.Message.Seq)
-	o.IsOut = f.Message.Device != facts.Self() || isPosted || isSpread && !of.mailbox.HasUnpostedNews()
+	isOfAnother := f.Message.Device != facts.Self()
+	needsNoPost := func() bool { return isSpread && !of.mailbox.HasUnpostedNews() }
+	o.IsOut = isOfAnother || isPosted || needsNoPost()
 	return o
 }
 
