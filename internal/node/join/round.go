@@ -146,62 +146,73 @@ func (j *join) sendRequest(ctx context.Context, target wire.Target) answer {
 	return j.handleWelcome(ctx, target, from, a)
 }
 
-// handleWelcome handles a member's acceptance of the join request by starting the chat on this device. It returns
-// the verdict "welcomed" if the join attempt is over, successfully or not. After any other verdict, the caller
-// should resend the request.
-func (j *join) handleWelcome(ctx context.Context, target wire.Target, from demes.DeviceID, a *wire.JoinAnswer) answer {
-	said := answer{verdict: welcomed}
-	j.entering.Lock()
-	defer j.entering.Unlock()
-	if j.ended() {
-		return said
-	}
-	exit := j.exitFor(context.WithoutCancel(ctx), a.GetBase())
-	if err := j.enterWithRetry(ctx, from, a.GetBase()); errors.Is(err, ErrEarly) || errors.Is(err, demes.ShuttingDown()) || journal.IsStorageError(err) {
-		return answer{verdict: admitted}
-	} else if errors.Is(err, wire.ErrFirstRelease) {
-		j.recordAttempt(target, "waits for the others to update DeMes")
-		return answer{verdict: outdated}
-	} else if err != nil {
-		j.joins.cfg.Log.Warn("a welcome cannot be used", "err", err)
-		var coded *demes.Error
-		if errors.As(err, &coded) {
-			j.fail(err)
-			return said
-		}
-		j.recordAttempt(target, "its welcome does not fit the invite")
-		return answer{}
-	}
-	j.recordAttempt(target, "welcomed")
-	if a.GetOut() && !j.returns {
-		j.fail(cmp.Or(j.joins.cfg.Chats.Leave(context.WithoutCancel(ctx), j.chat), j.refusalError(answer{out: true})))
-		return said
-	}
-	if exit != nil {
-		if err := exit(context.WithoutCancel(ctx), j.chat); err != nil {
-			j.joins.cfg.Log.Warn("a cancelled join has not left its chat", "err", err)
-		}
-	}
-	j.markJoined()
-	return said
-}
-
 // storageBackoff spaces the attempts to persist a welcome.
 var storageBackoff = timing.Backoff[time.Duration]{Min: time.Second, Max: 15 * time.Second}
 
-// enterWithRetry retries enter after a storage error until ctx ends, because a welcome by mail is not repeated soon.
-func (j *join) enterWithRetry(ctx context.Context, from demes.DeviceID, base *wire.Base) error {
+// handleWelcome handles a member's acceptance of the join request by starting the chat on this device. It returns
+// the verdict "welcomed" if the join attempt is over, successfully or not. After any other verdict, the caller
+// should resend the request.
+//
+// It retries after a storage error until ctx ends, because a welcome by mail is not repeated soon. It holds no lock
+// between the attempts, so the user can cancel meanwhile.
+func (j *join) handleWelcome(ctx context.Context, target wire.Target, from demes.DeviceID, a *wire.JoinAnswer) answer {
 	for attempt := 0; ; attempt++ {
-		err := j.enter(context.WithoutCancel(ctx), from, base) // an attempt must complete
-		if !journal.IsStorageError(err) {
-			return err
+		said, err := j.tryWelcome(context.WithoutCancel(ctx), target, from, a) // an attempt must complete
+		if err == nil {
+			return said
 		}
 		problem, _ := errors.AsType[*demes.Error](err)
 		j.updateView(func(v *demes.JoinView) { v.Problem = problem.View() })
 		if !timing.Sleep(ctx, storageBackoff.Delay(attempt)) {
-			return err
+			return answer{verdict: admitted}
 		}
 	}
+}
+
+// tryWelcome is one attempt of handleWelcome. Its only errors are those of the storage.
+func (j *join) tryWelcome(ctx context.Context, target wire.Target, from demes.DeviceID, a *wire.JoinAnswer) (answer, error) {
+	said := answer{verdict: welcomed}
+	j.entering.Lock()
+	defer j.entering.Unlock()
+	if j.ended() {
+		return said, nil
+	}
+	exit := j.exitFor(ctx, a.GetBase())
+	if err := j.enter(ctx, from, a.GetBase()); journal.IsStorageError(err) {
+		return answer{}, err
+	} else if err != nil {
+		return j.handleUnusableWelcome(target, err), nil
+	}
+	j.recordAttempt(target, "welcomed")
+	if a.GetOut() && !j.returns {
+		j.fail(cmp.Or(j.joins.cfg.Chats.Leave(ctx, j.chat), j.refusalError(answer{out: true})))
+		return said, nil
+	}
+	if exit != nil {
+		if err := exit(ctx, j.chat); err != nil {
+			j.joins.cfg.Log.Warn("a cancelled join has not left its chat", "err", err)
+		}
+	}
+	j.markJoined()
+	return said, nil
+}
+
+// handleUnusableWelcome returns the verdict on a welcome with which the chat could not be entered.
+func (j *join) handleUnusableWelcome(target wire.Target, err error) answer {
+	if errors.Is(err, ErrEarly) || errors.Is(err, demes.ShuttingDown()) {
+		return answer{verdict: admitted}
+	}
+	if errors.Is(err, wire.ErrFirstRelease) {
+		j.recordAttempt(target, "waits for the others to update DeMes")
+		return answer{verdict: outdated}
+	}
+	j.joins.cfg.Log.Warn("a welcome cannot be used", "err", err)
+	if _, isCoded := errors.AsType[*demes.Error](err); isCoded {
+		j.fail(err)
+		return answer{verdict: welcomed}
+	}
+	j.recordAttempt(target, "its welcome does not fit the invite")
+	return answer{}
 }
 
 // enter starts the chat on this device from base, a snapshot of the chat that a member sent.

@@ -147,3 +147,9 @@ func TestSeedsOfDenseWorldsWithLocalDeletions(t *testing.T) {
 		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, denseDraws{deeds: deeds}, planted.Bugs{})) })
 	}
 }
+
+// Two welcomes reach a guest whose disk is full. The retries of one must not hold a lock that the other waits for.
+func TestTwoWelcomesWaitForAFullDisk(t *testing.T) {
+	longtest.Only(t)
+	reportDense(t, playDenseSeed(t, 124251, denseDraws{deeds: 16, mishaps: true}, planted.Bugs{}))
+}
