@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 )
@@ -57,6 +58,47 @@ func TestMessagesAndFilesComeBackFromABackup(t *testing.T) {
 	h.wants(exitOK, "recipe.txt", "", "file", "list", "--profile", "new")
 	h.wants(exitOK, "Mum: bread", "", "chat", "imports", "show", "--profile", "new")
 	p.stop(h, "--profile", "new")
+}
+
+func TestARestoredProfileIsLockedIfTheOldOneWas(t *testing.T) {
+	longtest.Only(t)
+	h := newHome(t)
+	p := h.start("--port", "0", "--name", "Ann")
+	file, profiles := filepath.Join(h.dir, "all.demes-backup"), filepath.Join(h.dir, "data", "demes")
+	const both = "of the profile\nof the file\n"
+	h.wants(exitOK, "", "", "new", "Ducks")
+	h.wants(exitOK, "is set", "of the profile\n", "node", "passphrase", "set", "-")
+	h.wants(exitError, "own folder", both, "account", "backup", "save", filepath.Join(profiles, "default", "backup"), "-")
+	h.wants(exitOK, "1 chat", both, "account", "backup", "save", file, "-")
+	p.stop(h)
+
+	h.wants(exitOK, "is locked with the passphrase of the file", "of the file\n", "account", "import", file, "--profile", "shell", "-")
+
+	p = h.start("--port", "0", "--profile", "page")
+	content, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	running, err := client.Find(filepath.Join(profiles, "page"))
+	if err == nil {
+		err = running.Call(t.Context(), "POST", "/account/restore", map[string]any{"file": content, "passphrase": "of the file"}, nil)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.wants(exitOK, "Ducks", "", "chats", "--profile", "page")
+	p.stop(h, "--profile", "page")
+
+	for _, profile := range []string{"shell", "page"} {
+		if _, err := os.Stat(filepath.Join(profiles, profile, "key")); !os.IsNotExist(err) {
+			t.Errorf("%s: the key file is still there: %v", profile, err)
+		}
+		p = h.start("--port", "0", "--profile", profile)
+		h.wants(exitError, "locked", "", "chats", "--profile", profile)
+		h.wants(exitOK, "unlocked", "of the file\n", "node", "unlock", "--profile", profile, "-")
+		h.wants(exitOK, "Ducks", "", "chats", "--profile", profile)
+		p.stop(h, "--profile", profile)
+	}
 }
 
 func TestStatusAndDoctorTellOfAFailedBackup(t *testing.T) {

@@ -91,7 +91,7 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 	first, backed := storedPort(kept) == 0, cfg.reserve.Back(kept)
 	var transport *p2p.Transport
 	n, err := node.New(node.Config{
-		Store: backed, Files: files, MaxFiles: maxFiles,
+		Store: backed, Files: files, MaxFiles: maxFiles, Lock: keystore.Lock{Key: kept.Key(), Ring: cfg.Keychain},
 		OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (_ node.Transport, err error) {
 			web.setKey(key)
 			transport, err = openAtUsual(kept, cfg.UsualP2PPort, p2p.Config{

@@ -425,9 +425,6 @@ func TestTheScheduleKeepsTheLastAndCatchesUp(t *testing.T) {
 		if stored, _ := ann.Store.Value(storekey.StoredProfile("backups")); len(stored) == 0 || bytes.Contains(stored, []byte(backupPassphrase)) || bytes.Contains(stored, []byte("AGE-SECRET")) {
 			t.Errorf("the schedule is stored as %s", stored)
 		}
-		if restoreBackup(t, w, "new", newer).AccountID != ann.AccountID {
-			t.Error("a backup of the schedule restores another account")
-		}
 
 		must(t, os.Rename(dir, dir+" unplugged"))
 		off(day)
@@ -445,6 +442,9 @@ func TestTheScheduleKeepsTheLastAndCatchesUp(t *testing.T) {
 		if !slices.Equal(list(), kept) {
 			t.Errorf("without a schedule there are %v", list())
 		}
+		if restoreBackup(t, w, "new", newer).AccountID != ann.AccountID { // last, because it adds its own backups
+			t.Error("a backup of the schedule restores another account")
+		}
 	})
 }
 
@@ -459,6 +459,55 @@ func TestABadScheduleIsRefused(t *testing.T) {
 			if err := ann.ScheduleBackups(t.Context(), bad, backupPassphrase); !errors.Is(err, &demes.Error{Code: demes.CodeBadInput}) || ann.Backups(t.Context()).Schedule != nil {
 				t.Errorf("%+v: %v", bad, err)
 			}
+		}
+	})
+}
+
+func TestAFolderInsideTheProfileIsRefused(t *testing.T) {
+	profile, link := t.TempDir(), filepath.Join(t.TempDir(), "link")
+	must(t, os.Mkdir(filepath.Join(profile, "files"), 0o700))
+	inside := []string{profile, filepath.Join(profile, "new", "backups")}
+	if os.Symlink(filepath.Join(profile, "files"), link) == nil { // Windows may refuse
+		inside = append(inside, filepath.Join(link, "new"))
+	}
+	synctest.Test(t, func(t *testing.T) {
+		ann := nodetest.ForTest(t).Add("Ann", func(cfg *node.Config) { cfg.DataDir = profile })
+		for _, folder := range inside {
+			err := ann.ScheduleBackups(t.Context(), demes.BackupSchedule{Every: demes.BackupDaily, Folder: folder}, backupPassphrase)
+			if !errors.Is(err, &demes.Error{Code: demes.CodeBadInput}) {
+				t.Errorf("%s: %v", folder, err)
+			}
+		}
+		if made, _ := filepath.Glob(filepath.Join(profile, "*", "*")); len(made) > 0 {
+			t.Errorf("a refusal leaves %v behind", made)
+		}
+		must(t, ann.ScheduleBackups(t.Context(), demes.BackupSchedule{Every: demes.BackupDaily, Folder: profile + " backups"}, backupPassphrase))
+	})
+}
+
+func TestARestoreKeepsTheSchedule(t *testing.T) {
+	longtest.OrRace(t)
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := t.Context(), nodetest.ForTest(t)
+		ann, schedule := w.Add("Ann"), demes.BackupSchedule{Every: demes.BackupWeekly, Folder: filepath.Join(t.TempDir(), "backups"), Keep: 2}
+		must(t, ann.ScheduleBackups(ctx, schedule, "that of the schedule"))
+		letNodesFinish()
+		file := saveBackup(t, ann)
+
+		restored := restoreBackup(t, w, "new", file)
+		letNodesFinish()
+		v := restored.Backups(ctx)
+		if v.Schedule == nil || *v.Schedule != schedule || v.Last == nil {
+			t.Fatalf("after a restore: %+v", v)
+		}
+		next, err := os.ReadFile(v.Last.File)
+		must(t, err)
+
+		must(t, os.RemoveAll(schedule.Folder))
+		elsewhere := restoreBackup(t, w, "elsewhere", next) // it has the passphrase that was typed
+		letNodesFinish()
+		if account, _ := elsewhere.Account(ctx); !account.BackupFailed || elsewhere.Backups(ctx).Schedule == nil {
+			t.Errorf("without the folder: %+v", elsewhere.Backups(ctx))
 		}
 	})
 }

@@ -23,7 +23,7 @@ const eventAccount = "account"
 // openBackups loads the backup schedule, and deletes the leftovers of an interrupted restore.
 func (n *Node) openBackups(phone bool) error {
 	n.backups = backup.New(backup.Config{
-		Values: n.store, Device: n.me.Device, Phone: phone, Source: n.backupSource, Now: n.now, Log: n.log,
+		Values: n.store, Device: n.me.Device, Phone: phone, Dir: n.cfg.DataDir, Lock: n.cfg.Lock, Source: n.backupSource, Now: n.now, Log: n.log,
 		Changed: func() { n.hub.Publish(demes.LiveEvent{Type: eventAccount}) },
 	})
 	return backup.DropUnfinished(n.store)
@@ -168,6 +168,7 @@ func (n *Node) restoreBackup(ctx context.Context, file io.Reader, passphrase str
 	if err != nil {
 		return err
 	}
+	opened.Lock = n.cfg.Lock
 	err = RestoreBackup(ctx, opened, n.store, n.blobs())
 	if known := (*demes.Error)(nil); err != nil && ctx.Err() == nil && !errors.As(err, &known) {
 		return storageError(err)

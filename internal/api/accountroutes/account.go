@@ -108,11 +108,8 @@ type restoreInput struct {
 
 // restoreAccount starts the node again when its account is another one.
 func (a accounts) restoreAccount(ctx context.Context, n *node.Node, in *restoreInput) (*route.Answer[demes.RestoreView], error) {
-	state, err := n.Restore(ctx, demes.RestoreFrom(in.Body))
-	if err == nil && state.Done {
-		err = a.profile.Reopen(ctx)
-	}
-	return route.Answered(state, err)
+	restore := func() (demes.RestoreView, error) { return n.Restore(ctx, demes.RestoreFrom(in.Body)) }
+	return route.Answered(a.restoreWith(ctx, in.Body.Passphrase, restore))
 }
 
 type exportOutput struct {

@@ -137,10 +137,31 @@ func (a accounts) restoreBackup(ctx context.Context, n *node.Node, in *restoreBa
 	if err != nil {
 		return nil, problem.BadField("header.Demes-Passphrase", "must be percent-encoded")
 	}
-	state, err := n.RestoreFile(ctx, in.body, passphrase)
+	state, err := a.restoreWith(ctx, passphrase, func() (demes.RestoreView, error) { return n.RestoreFile(ctx, in.body, passphrase) })
 	if err != nil {
 		_, _ = io.Copy(io.Discard, in.body) // a browser reads no answer before it has sent everything
-		return nil, err
 	}
-	return route.Answered(state, a.profile.Reopen(context.WithoutCancel(ctx)))
+	return route.Answered(state, err)
+}
+
+// restoreWith runs a restore, and starts the node again once that is done. If the restore has locked the profile with
+// the file's passphrase, the user need not type that again.
+func (a accounts) restoreWith(ctx context.Context, passphrase string, restore func() (demes.RestoreView, error)) (demes.RestoreView, error) {
+	before, err := a.profile.State()
+	if err != nil {
+		return demes.RestoreView{}, err
+	}
+	state, err := restore()
+	if err != nil || !state.Done {
+		return state, err
+	}
+	ctx = context.WithoutCancel(ctx)
+	if err := a.profile.Reopen(ctx); err != nil {
+		return state, err
+	}
+	after, err := a.profile.State()
+	if err == nil && after.Locked && !before.HasPassphrase {
+		err = a.profile.Unlock(ctx, passphrase)
+	}
+	return state, err
 }

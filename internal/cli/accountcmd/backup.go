@@ -107,6 +107,9 @@ func saveBackupCommand(p *task.Program) *cobra.Command {
 		if err := localfile.RequireFree(name); err != nil {
 			return err
 		}
+		if err := requireOutsideProfile(t, name); err != nil {
+			return err
+		}
 		t.Args = t.Args[1:]
 		passphrases, err := t.ExportPassphrases(ctx, "passphrase for the backup")
 		if err != nil {
@@ -120,6 +123,19 @@ func saveBackupCommand(p *task.Program) *cobra.Command {
 		}
 		return backupMade(ctx, t, name)
 	})
+}
+
+// requireOutsideProfile refuses a file that would be lost with the profile.
+func requireOutsideProfile(t *task.Task, name string) error {
+	dir, err := t.Folder()
+	if err != nil {
+		return err
+	}
+	file, err := filepath.Abs(name)
+	if err != nil {
+		return err
+	}
+	return backup.CheckFolder(filepath.Dir(file), dir)
 }
 
 // copyBackup writes a backup while the node makes it.

@@ -3,6 +3,7 @@ package accountcmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -91,7 +92,10 @@ func Import(p *task.Program) *cobra.Command {
 in a new profile. The messages and files of a backup can be read at once,
 without any other member. You rejoin each of your chats automatically, as soon
 as one of its members is online: see demes chats. If your old device still
-works, you can use both.` + task.AboutPassphrase,
+works, you can use both.
+
+If the old profile had a passphrase, the new one is locked with that of the backup.
+Automatic backups go on, also with that passphrase.` + task.AboutPassphrase,
 		Args: cmdline.WordsAndDash("a file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := localfile.Path(args[0])
@@ -133,13 +137,14 @@ const (
 	neverRestored = `
 These did not come back. If you had them, set them up again:
 
-  the profile's passphrase   demes node passphrase set
-  automatic backups          demes account backup schedule daily FOLDER
   mailboxes on this device   demes node network --mailboxes on
   the browser app's address  demes node network --web-app URL
   link previews              demes node link-previews on
 `
-	noImports = neverRestored + `  imports that you kept      demes chat import FILE
+	noProtection = neverRestored + `  the profile's passphrase   demes node passphrase set
+  automatic backups          demes account backup schedule daily FOLDER
+`
+	noImports = noProtection + `  imports that you kept      demes chat import FILE
 `
 	noNetworkChoices = noImports + `  network choices            start with --no-dht --no-port-mapping, and see demes node network
 `
@@ -185,16 +190,14 @@ func importBackup(ctx context.Context, p *task.Program, file *os.File, fromInput
 	open := func(passphrase string) (*backup.Reader, error) {
 		return backup.Open(p.Progress(io.NewSectionReader(file, 0, info.Size()), 0, info.Size()), passphrase)
 	}
-	right, lacks := "", neverRestored
+	var right, lacks string
 	err = p.TryPassphrase(ctx, "passphrase of the file", fromInput, func(passphrase string) error {
 		opened, err := open(passphrase)
 		right = passphrase
 		if err != nil {
 			return err
 		}
-		if !opened.HasSettings() {
-			lacks = noNetworkChoices
-		}
+		lacks = describeRestored(opened)
 		return opened.Verify(ctx)
 	})
 	if err != nil {
@@ -216,8 +219,28 @@ func importBackup(ctx context.Context, p *task.Program, file *os.File, fromInput
 		if err != nil {
 			return err
 		}
+		opened.Lock = keystore.Lock{Key: kept.Key(), Ring: p.Keychain()}
 		return errors.Join(node.RestoreBackup(ctx, opened, kept, files), files.Close())
 	})
+}
+
+// describeRestored says which protection a backup brings back, and what it lacks.
+func describeRestored(from *backup.Reader) string {
+	protection := from.Protection()
+	switch {
+	case !from.HasSettings():
+		return noNetworkChoices
+	case protection == backup.Protection{}: // an earlier release has not recorded it
+		return noProtection
+	}
+	text := "\n"
+	if protection.HasPassphrase {
+		text += "The profile is locked with the passphrase of the file.\n"
+	}
+	if schedule := protection.Schedule; schedule != nil {
+		text += fmt.Sprintf("Backups go on %s into %s, with the passphrase of the file.\n", schedule.Every, console.Plain(schedule.Folder))
+	}
+	return text + neverRestored
 }
 
 // isBackup reports whether a file is a backup with the history.

@@ -9,6 +9,7 @@
 //	archive format       backup.go
 //	writing, reading     write.go, restore.go, imports.go
 //	scheduled backups    schedule.go, folder.go
+//	passphrase, schedule protection.go
 package backup
 
 import (
@@ -44,6 +45,8 @@ type account struct {
 	Version  int                         `json:"version"`
 	Account  []byte                      `json:"account"` // an exported account, unencrypted
 	Settings map[storekey.Profile][]byte `json:"settings,omitempty"`
+
+	Protection Protection `json:"protection,omitzero"`
 }
 
 // part is one archive entry with a portion of a chat's data.

@@ -59,16 +59,47 @@ func wrapWriteError(err error) error {
 		Detail: "Check that the folder is there, that its disk is connected and has room, and that you may write to it.", Cause: err}
 }
 
+// CheckFolder returns a user-facing error unless name is an absolute path outside the profile's folder. A backup in
+// there would be lost with the profile. The folder need not exist.
+func CheckFolder(name, profileDir string) error {
+	if !filepath.IsAbs(name) {
+		return demes.Problem(demes.CodeBadInput, "This is not the full name of a folder", "Give its whole path, or begin with ~/ for your home folder.")
+	}
+	profile, err := os.Stat(profileDir)
+	if err == nil && isInside(name, profile) {
+		return demes.Problem(demes.CodeBadInput, "A backup in DeMes’s own folder would be lost with it", "Choose another folder, ideally on another disk.")
+	}
+	return nil
+}
+
+// isInside reports whether an absolute path is, or would be created in, a directory. It follows symbolic links.
+func isInside(name string, dir fs.FileInfo) bool {
+	for {
+		if resolved, err := filepath.EvalSymlinks(name); err == nil {
+			name = resolved
+		}
+		if info, err := os.Stat(name); err == nil && os.SameFile(info, dir) {
+			return true
+		}
+		parent := filepath.Dir(name)
+		if parent == name {
+			return false
+		}
+		name = parent
+	}
+}
+
 // prepareFolder creates the backup directory that the user named, verifies that it is writable, and returns its
 // absolute path. A leading ~/ is expanded.
-func prepareFolder(name string) (string, error) {
+func prepareFolder(name, profileDir string) (string, error) {
 	if rest, has := strings.CutPrefix(filepath.ToSlash(name)+"/", "~/"); has {
 		if home, err := os.UserHomeDir(); err == nil {
 			name = filepath.Join(home, rest)
 		}
 	}
-	if !filepath.IsAbs(name) {
-		return "", demes.Problem(demes.CodeBadInput, "This is not the full name of a folder", "Give its whole path, or begin with ~/ for your home folder.")
+	name = filepath.Clean(name)
+	if err := CheckFolder(name, profileDir); err != nil {
+		return "", err
 	}
 	if err := os.MkdirAll(name, 0o700); err != nil {
 		return "", wrapWriteError(err)
@@ -80,7 +111,7 @@ func prepareFolder(name string) (string, error) {
 	if err != nil {
 		return "", wrapWriteError(err)
 	}
-	return filepath.Clean(name), nil
+	return name, nil
 }
 
 // folder is the directory for one device's scheduled backups. Its methods ignore all other files there.

@@ -28,11 +28,15 @@ var valueRestoring = storekey.NewProfile("restoring", storekey.NotInBackup, stor
 type Reader struct {
 	// Imports, if not nil, gets the imports during Restore.
 	Imports ImportRestorer
+	// Lock is that of the profile that Restore writes. nil: it cannot have a passphrase.
+	Lock Lock
 
-	plain   io.Reader
-	archive *tar.Reader
-	draft   profile.Draft
-	account *profile.Exported
+	passphrase string
+	protection Protection
+	plain      io.Reader
+	archive    *tar.Reader
+	draft      profile.Draft
+	account    *profile.Exported
 }
 
 // Open decrypts a backup with the passphrase and reads its first entry, the account.
@@ -43,7 +47,7 @@ func Open(file io.Reader, passphrase string) (*Reader, error) {
 	} else if err != nil {
 		return nil, wrapReadError(err)
 	}
-	r := &Reader{plain: plain, archive: tar.NewReader(plain), draft: profile.Draft{valueRestoring: nil}}
+	r := &Reader{passphrase: passphrase, plain: plain, archive: tar.NewReader(plain), draft: profile.Draft{valueRestoring: nil}}
 	if err := r.readAccount(); err != nil {
 		return nil, wrapReadError(err)
 	}
@@ -67,6 +71,10 @@ func (r *Reader) readAccount() error {
 	}
 	if r.account, err = profile.ReadExport(first.Account); err != nil {
 		return err
+	}
+	r.protection = first.Protection
+	if schedule := first.Protection.Schedule; schedule != nil && checkSchedule(*schedule) != nil {
+		return errors.New("a schedule that is not valid")
 	}
 	for _, name := range storekey.AllCopied(storekey.InBackup) {
 		if chosen, has := first.Settings[name]; has {
@@ -124,6 +132,9 @@ func (r *Reader) Restore(ctx context.Context, store journal.Store, files *blob.S
 	if r.Imports != nil {
 		name, list := r.Imports.Value()
 		r.draft[name] = list
+	}
+	if err == nil {
+		err = r.restoreProtection() // first, so that no crash leaves the account without it
 	}
 	if err == nil {
 		err = profile.Replace(store, r.draft)

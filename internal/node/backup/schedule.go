@@ -28,7 +28,9 @@ var periods = map[string]time.Duration{demes.BackupDaily: 24 * time.Hour, demes.
 type Config struct {
 	Values  profile.Values
 	Device  demes.DeviceID
-	Phone   bool // the node can write only to folders that are deleted with its app, so schedules are rejected
+	Phone   bool   // the node can write only to folders that are deleted with its app, so schedules are rejected
+	Dir     string // the profile's folder; empty: it has none
+	Lock    Lock   // nil: the profile cannot have a passphrase
 	Source  func(context.Context) (Source, error)
 	Changed func() // called when a backup ends or the schedule changes
 	Now     func() demes.Now
@@ -75,7 +77,7 @@ func New(cfg Config) *Backups {
 		cfg.Log.Error("the schedule of backups cannot be read", "err", err)
 		b.state = state{Failure: &demes.BackupFailure{At: b.now(), Problem: *demes.Problem(demes.CodeStorage, "The schedule of backups cannot be read", "Set it up again.").View()}}
 	}
-	if cfg.Phone && b.state.Schedule != nil { // set up by an earlier release; its backups would be lost with the app
+	if cfg.Phone && b.state.Schedule != nil { // restored, or set up by an earlier release; its backups would be lost with the app
 		b.state = state{}
 	}
 	return b
@@ -189,7 +191,7 @@ func (b *Backups) write(ctx context.Context, to io.Writer, key Key) (demes.Backu
 	}
 	report(demes.Progress{})
 	at := b.now()
-	source, err := b.cfg.Source(ctx)
+	source, err := b.source(ctx)
 	if err != nil {
 		return demes.BackupResult{}, err
 	}
@@ -226,20 +228,28 @@ func (b *Backups) SetSchedule(wanted demes.BackupSchedule, passphrase string) er
 		return demes.Problem(demes.CodeNotAllowed, "Automatic backups would be lost with this app", "Save a backup, and keep the file somewhere else.")
 	}
 	wanted.Keep = cmp.Or(wanted.Keep, demes.BackupsKept)
-	if periods[wanted.Every] == 0 {
-		return demes.Problem(demes.CodeBadInput, "Backups can be made daily or weekly", "Choose one of these.")
-	}
-	if wanted.Keep < 1 || wanted.Keep > demes.MaxBackupsKept {
-		return demes.ProblemOf(demes.CodeBadInput, "So many backups cannot be kept", demes.Wordsf("Choose a number from 1 to %d.", demes.MaxBackupsKept))
+	if err := checkSchedule(wanted); err != nil {
+		return err
 	}
 	key, err := NewKey(passphrase)
 	if err != nil {
 		return err
 	}
-	if wanted.Folder, err = prepareFolder(wanted.Folder); err != nil {
+	if wanted.Folder, err = prepareFolder(wanted.Folder, b.cfg.Dir); err != nil {
 		return err
 	}
 	return b.restartScheduler(func(s *state) { s.Schedule, s.Key, s.DueAt, s.Failure = &wanted, key, b.now(), nil })
+}
+
+// checkSchedule validates a schedule, apart from its folder.
+func checkSchedule(s demes.BackupSchedule) error {
+	if periods[s.Every] == 0 {
+		return demes.Problem(demes.CodeBadInput, "Backups can be made daily or weekly", "Choose one of these.")
+	}
+	if s.Keep < 1 || s.Keep > demes.MaxBackupsKept {
+		return demes.ProblemOf(demes.CodeBadInput, "So many backups cannot be kept", demes.Wordsf("Choose a number from 1 to %d.", demes.MaxBackupsKept))
+	}
+	return nil
 }
 
 // EndSchedule disables scheduled backups. Existing backup files are not deleted.
@@ -307,10 +317,13 @@ func (b *Backups) makeScheduledBackup(ctx context.Context, s state) {
 	began, place := b.now(), folder{s.Schedule.Folder, b.cfg.Device}
 	place.removePartial()
 	var result demes.BackupResult
-	err := WriteFile(place.name(began), func(file io.Writer) (err error) {
-		result, err = b.write(ctx, file, s.Key)
-		return err
-	})
+	err := CheckFolder(place.dir, b.cfg.Dir) // a restored schedule was checked on another computer
+	if err == nil {
+		err = WriteFile(place.name(began), func(file io.Writer) (err error) {
+			result, err = b.write(ctx, file, s.Key)
+			return err
+		})
+	}
 	result.File = place.name(began)
 	next := b.now().Add(clockCheckInterval)
 	if err == nil {

@@ -41,6 +41,8 @@ type Source struct {
 	Chats   []demes.ChatID
 	// Begin returns a snapshot of a chat to back up, or nil if the chat was deleted.
 	Begin func(ctx context.Context, id demes.ChatID) (*Chat, error)
+
+	Protection Protection
 }
 
 // Chat is a snapshot of one chat to be backed up.
@@ -131,7 +133,7 @@ func (w *writer) advance(by int) {
 // writeAll writes the account, every chat and the end marker to the archive. If a chat's log is rolled back
 // meanwhile, that chat is written again.
 func (w *writer) writeAll(ctx context.Context) (err error) {
-	first := account{Version: version, Account: w.Account}
+	first := account{Version: version, Account: w.Account, Protection: w.Protection}
 	settings := storekey.AllCopied(storekey.InBackup)
 	if first.Settings, err = w.readValues(func(name storekey.Profile) bool { return slices.Contains(settings, name) }); err != nil {
 		return err

@@ -4,14 +4,16 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
+	"sync"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 // Key is the key of an open profile. It stays the same for ever; what moves is where
-// it is kept. Its methods are for one caller at a time.
+// it is kept. It is safe for concurrent use.
 type Key struct {
+	moving sync.Mutex
 	dir    string
 	secret []byte
 }
@@ -43,6 +45,8 @@ func (k *Key) CheckPassphrase(text string) error {
 // the key may be now. An error of the code demes.CodeNoKeychain means that the
 // passphrase is set and the old place could not be cleared.
 func (k *Key) SetPassphrase(text string, ring Ring) error {
+	k.moving.Lock()
+	defer k.moving.Unlock()
 	p := Passphrase{Text: text, Ring: ring}
 	if err := p.store(k.dir, k.secret); err != nil {
 		return datadir.Problem("set the passphrase", err)
@@ -59,6 +63,8 @@ func (k *Key) SetPassphrase(text string, ring Ring) error {
 // RemovePassphrase moves the key to where a new profile would have it. The
 // fallback is told why that is not the ring, as in Remembered.
 func (k *Key) RemovePassphrase(ring Ring, fallback func(error)) error {
+	k.moving.Lock()
+	defer k.moving.Unlock()
 	if place, err := k.KeyPlace(); err != nil || place != KeyPassphrase {
 		return errors.Join(err, noPassphraseUnless(err))
 	}
@@ -84,6 +90,8 @@ func noPassphraseUnless(err error) error {
 
 // MoveToKeychain moves the key from the key file to the keychain.
 func (k *Key) MoveToKeychain(ring Ring) error {
+	k.moving.Lock()
+	defer k.moving.Unlock()
 	place, err := k.KeyPlace()
 	if err != nil || place == KeyKeychain {
 		return err

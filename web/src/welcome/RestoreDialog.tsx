@@ -163,7 +163,9 @@ function RestoreForm({ begin, beginsMove }: { begin: string; beginsMove: boolean
       {file !== null && <Field label={t('Passphrase for the file')} type="password" value={passphrase} onChange={setPassphrase} autoComplete="off" />}
       {(file !== null || byWords) && canLock && (
         <p className="hint">
-          {t('A passphrase that locks DeMes and automatic backups don’t come back: set them up again. Check your privacy and network settings too.')}
+          {file?.name.endsWith('.demes-backup') === true
+            ? t('If DeMes was locked, this passphrase will lock it here. Automatic backups go on with it too.')
+            : t('A passphrase that locks DeMes and automatic backups don’t come back: set them up again. Check your privacy and network settings too.')}
         </p>
       )}
       {busy && file !== null && (
