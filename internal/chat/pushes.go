@@ -113,11 +113,18 @@ func revokes(ask *wire.JoinAsk, account demes.AccountID, d demes.DeviceID) bool 
 	})
 }
 
-// recordForPushes passes an event, which may be nil, to both sides of a server's pushes if it is a message.
+// recordForPushes passes an event, which may be nil, to both sides of a server's pushes if it is a message. The server
+// cannot read a deletion, so its author reports that.
 func recordForPushes(c *Chat, e *demes.Event) {
-	if e != nil && e.Kind == demes.KindMessage {
+	switch {
+	case e == nil:
+	case e.Kind == demes.KindMessage:
 		c.pushes.AddMessage(e.ID)
 		c.pushNotes.AddMessage(e.ID)
+	case e.Kind == demes.KindAmend && e.ID.Device == c.facts.Self():
+		if amend := wire.AmendIn(e.Plain); amend.GetDelete() && amend.GetBoard() == nil {
+			c.pushNotes.AddDeletion(e.ID.Seq, wire.GetRef(amend.GetTarget()))
+		}
 	}
 }
 

@@ -26,8 +26,8 @@ type readSync struct {
 }
 
 // syncReads synchronizes the user's read position with their other devices. It sends changes to them directly,
-// because there may be no Raft leader (spec/contents.md#read-marks).
-func (rs *readSync) syncReads() {
+// because there may be no Raft leader (spec/contents.md#read-marks). It reports whether there was a change.
+func (rs *readSync) syncReads() (hasChanged bool) {
 	rs.reads.ReviewMarks()
 	rs.reads.SaveMarksAlong()
 	if rs.outbox.ReadMarks().RaiseRead(rs.reads.OwnRead(), rs.reads.ReadBy(rs.facts.Self())) {
@@ -35,7 +35,7 @@ func (rs *readSync) syncReads() {
 	}
 	now := readState{rs.outbox.ReadMarks().Read(), rs.outbox.ReadMarks().ReadAheadVersion()}
 	if now == rs.sharedRead {
-		return
+		return false
 	}
 	rs.sharedRead = now
 	marks := rs.hosting.Marks().OwnMarks()
@@ -51,6 +51,7 @@ func (rs *readSync) syncReads() {
 			rs.peers.Send(d, &wire.Frame{Kind: &wire.Frame_Marks{Marks: marks}})
 		}
 	}
+	return true
 }
 
 // handleReadAhead records which uncommitted messages the user has read on another of their devices.

@@ -7723,7 +7723,7 @@ type PushNote struct {
 	Held           []*Mark                `protobuf:"bytes,4,rep,name=held,proto3" json:"held,omitempty"`                                               // the last message that the sender holds of each author, without hash
 	Message        uint64                 `protobuf:"varint,5,opt,name=message,proto3" json:"message,omitempty"`                                        // the sequence number of a message that the sender has posted in a letter
 	Awaited        [][]byte               `protobuf:"bytes,6,rep,name=awaited,proto3" json:"awaited,omitempty"`                                         // the voters for whom a join or removal waits, and who is to send a history or keys
-	Limited        bool                   `protobuf:"varint,7,opt,name=limited,proto3" json:"limited,omitempty"`                                        // the subscription is not for this chat's messages, calls and votes
+	Limited        bool                   `protobuf:"varint,7,opt,name=limited,proto3" json:"limited,omitempty"`                                        // the chat is blocked or not accepted: the subscription is not for its messages, calls and votes
 	AwaitsFirst    bool                   `protobuf:"varint,8,opt,name=awaits_first,json=awaitsFirst,proto3" json:"awaits_first,omitempty"`             // with limited: but it is for the next message
 	Lasting        bool                   `protobuf:"varint,9,opt,name=lasting,proto3" json:"lasting,omitempty"`                                        // it is also for the sender's later chats at this server
 	Invited        [][]byte               `protobuf:"bytes,10,rep,name=invited,proto3" json:"invited,omitempty"`                                        // the devices for which a dispatch about another chat waits
@@ -7734,8 +7734,12 @@ type PushNote struct {
 	PreviewKey     *PreviewKey            `protobuf:"bytes,15,opt,name=preview_key,json=previewKey,proto3" json:"preview_key,omitempty"`                // with subscription
 	Previews       *Previews              `protobuf:"bytes,16,opt,name=previews,proto3" json:"previews,omitempty"`
 	Test           bool                   `protobuf:"varint,17,opt,name=test,proto3" json:"test,omitempty"` // with subscription: asks for a push now
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// These hold for other devices than the sender, so they retire no field: those above are about its own subscription.
+	Read          []*Mark        `protobuf:"bytes,18,rep,name=read,proto3" json:"read,omitempty"`       // the last message that its person has read of each author, without hash
+	Mute          *PushNote_Mute `protobuf:"bytes,19,opt,name=mute,proto3" json:"mute,omitempty"`       // takes the mute over from limited
+	Deleted       []*EventRef    `protobuf:"bytes,20,rep,name=deleted,proto3" json:"deleted,omitempty"` // up to 99 messages that it has deleted for everyone
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PushNote) Reset() {
@@ -7885,6 +7889,27 @@ func (x *PushNote) GetTest() bool {
 		return x.Test
 	}
 	return false
+}
+
+func (x *PushNote) GetRead() []*Mark {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+func (x *PushNote) GetMute() *PushNote_Mute {
+	if x != nil {
+		return x.Mute
+	}
+	return nil
+}
+
+func (x *PushNote) GetDeleted() []*EventRef {
+	if x != nil {
+		return x.Deleted
+	}
+	return nil
 }
 
 // ServeAsk asks a server to join a chat (spec/server.md#adding-a-server).
@@ -16412,6 +16437,59 @@ func (x *Previews_Reader) GetSealedKey() []byte {
 	return nil
 }
 
+// Mute is a person's choice for all their browsers.
+type PushNote_Mute struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	UntilMs       int64                  `protobuf:"varint,1,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"` // 0: the chat is not muted; 2^63 - 1: for good
+	Stamp         uint64                 `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"`                    // of the choice; the highest counts
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PushNote_Mute) Reset() {
+	*x = PushNote_Mute{}
+	mi := &file_demes_proto_msgTypes[194]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PushNote_Mute) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PushNote_Mute) ProtoMessage() {}
+
+func (x *PushNote_Mute) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[194]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PushNote_Mute.ProtoReflect.Descriptor instead.
+func (*PushNote_Mute) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{79, 0}
+}
+
+func (x *PushNote_Mute) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
+func (x *PushNote_Mute) GetStamp() uint64 {
+	if x != nil {
+		return x.Stamp
+	}
+	return 0
+}
+
 var File_demes_proto protoreflect.FileDescriptor
 
 const file_demes_proto_rawDesc = "" +
@@ -17007,7 +17085,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Reader\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
 	"\n" +
-	"sealed_key\x18\x02 \x01(\fR\tsealedKey\"\xa2\x04\n" +
+	"sealed_key\x18\x02 \x01(\fR\tsealedKey\"\xda\x05\n" +
 	"\bPushNote\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\fR\fsubscription\x12\x18\n" +
@@ -17029,7 +17107,13 @@ const file_demes_proto_rawDesc = "" +
 	"\vpreview_key\x18\x0f \x01(\v2\x14.demes.v1.PreviewKeyR\n" +
 	"previewKey\x12.\n" +
 	"\bpreviews\x18\x10 \x01(\v2\x12.demes.v1.PreviewsR\bpreviews\x12\x12\n" +
-	"\x04test\x18\x11 \x01(\bR\x04test\"D\n" +
+	"\x04test\x18\x11 \x01(\bR\x04test\x12\"\n" +
+	"\x04read\x18\x12 \x03(\v2\x0e.demes.v1.MarkR\x04read\x12+\n" +
+	"\x04mute\x18\x13 \x01(\v2\x17.demes.v1.PushNote.MuteR\x04mute\x12,\n" +
+	"\adeleted\x18\x14 \x03(\v2\x12.demes.v1.EventRefR\adeleted\x1a7\n" +
+	"\x04Mute\x12\x19\n" +
+	"\buntil_ms\x18\x01 \x01(\x03R\auntilMs\x12\x14\n" +
+	"\x05stamp\x18\x02 \x01(\x04R\x05stamp\"D\n" +
 	"\bServeAsk\x12\"\n" +
 	"\x04link\x18\x01 \x01(\v2\x0e.demes.v1.LinkR\x04link\x12\x14\n" +
 	"\x05setup\x18\x02 \x01(\fR\x05setup\"v\n" +
@@ -17796,7 +17880,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 194)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 195)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -18006,6 +18090,7 @@ var file_demes_proto_goTypes = []any{
 	(*DeviceLink)(nil),         // 205: demes.v1.DeviceLink
 	(*MoveAsk_Chat)(nil),       // 206: demes.v1.MoveAsk.Chat
 	(*Previews_Reader)(nil),    // 207: demes.v1.Previews.Reader
+	(*PushNote_Mute)(nil),      // 208: demes.v1.PushNote.Mute
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -18140,160 +18225,163 @@ var file_demes_proto_depIdxs = []int32{
 	16,  // 129: demes.v1.PushNote.held:type_name -> demes.v1.Mark
 	91,  // 130: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
 	92,  // 131: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	204, // 132: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	184, // 133: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 134: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	71,  // 135: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 136: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 137: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	98,  // 138: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 139: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 140: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	105, // 141: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 142: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	176, // 143: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	107, // 144: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 145: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	107, // 146: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 147: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 148: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	71,  // 149: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	117, // 150: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	42,  // 151: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	148, // 152: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	14,  // 153: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 154: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	121, // 155: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	146, // 156: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	122, // 157: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	146, // 158: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	122, // 159: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	126, // 160: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 161: demes.v1.Settled.head:type_name -> demes.v1.Head
-	107, // 162: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	125, // 163: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	77,  // 164: demes.v1.Origin.state:type_name -> demes.v1.State
-	14,  // 165: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	24,  // 166: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 167: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 168: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 169: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 170: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	130, // 171: demes.v1.Have.version:type_name -> demes.v1.Version
-	42,  // 172: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	128, // 173: demes.v1.Have.power:type_name -> demes.v1.Power
-	132, // 174: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	130, // 175: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	136, // 176: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	142, // 177: demes.v1.Status.held:type_name -> demes.v1.Held
-	136, // 178: demes.v1.Status.reports:type_name -> demes.v1.Report
-	107, // 179: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	138, // 180: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	139, // 181: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 182: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	146, // 183: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	142, // 184: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	144, // 185: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	146, // 186: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 187: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 188: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	146, // 189: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	146, // 190: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 191: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	71,  // 192: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	71,  // 193: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	127, // 194: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 195: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	124, // 196: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	170, // 197: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	172, // 198: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	176, // 199: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	162, // 200: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	161, // 201: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	88,  // 202: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	146, // 203: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 204: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	157, // 205: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	158, // 206: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	109, // 207: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	122, // 208: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 209: demes.v1.Slip.head:type_name -> demes.v1.Head
-	172, // 210: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	154, // 211: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	159, // 212: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 213: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	172, // 214: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	42,  // 215: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	76,  // 216: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	163, // 217: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	124, // 218: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 219: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	88,  // 220: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	204, // 221: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	183, // 222: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	169, // 223: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	71,  // 224: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	171, // 225: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	103, // 226: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	171, // 227: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	171, // 228: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	126, // 229: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	117, // 230: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	104, // 231: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	86,  // 232: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	125, // 233: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	175, // 234: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 235: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	50,  // 236: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	180, // 237: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	204, // 238: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	183, // 239: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	183, // 240: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	177, // 241: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 242: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	94,  // 243: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	95,  // 244: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 245: demes.v1.Card.head:type_name -> demes.v1.Head
-	178, // 246: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	42,  // 247: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 248: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	85,  // 249: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	184, // 250: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	182, // 251: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	177, // 252: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 253: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 254: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	89,  // 255: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 256: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 257: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	183, // 258: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	184, // 259: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 260: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 261: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	192, // 262: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	200, // 263: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	193, // 264: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	196, // 265: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	188, // 266: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	188, // 267: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	189, // 268: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 269: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 270: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 271: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 272: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	71,  // 273: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	199, // 274: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 275: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	198, // 276: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	201, // 277: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	203, // 278: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	184, // 279: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	184, // 280: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	281, // [281:281] is the sub-list for method output_type
-	281, // [281:281] is the sub-list for method input_type
-	281, // [281:281] is the sub-list for extension type_name
-	281, // [281:281] is the sub-list for extension extendee
-	0,   // [0:281] is the sub-list for field type_name
+	16,  // 132: demes.v1.PushNote.read:type_name -> demes.v1.Mark
+	208, // 133: demes.v1.PushNote.mute:type_name -> demes.v1.PushNote.Mute
+	71,  // 134: demes.v1.PushNote.deleted:type_name -> demes.v1.EventRef
+	204, // 135: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	184, // 136: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 137: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	71,  // 138: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 139: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 140: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	98,  // 141: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 142: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 143: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	105, // 144: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 145: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	176, // 146: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	107, // 147: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 148: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	107, // 149: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 150: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 151: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	71,  // 152: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	117, // 153: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	42,  // 154: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	148, // 155: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 156: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 157: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	121, // 158: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	146, // 159: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	122, // 160: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	146, // 161: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	122, // 162: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	126, // 163: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 164: demes.v1.Settled.head:type_name -> demes.v1.Head
+	107, // 165: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	125, // 166: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	77,  // 167: demes.v1.Origin.state:type_name -> demes.v1.State
+	14,  // 168: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	24,  // 169: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 170: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 171: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 172: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 173: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	130, // 174: demes.v1.Have.version:type_name -> demes.v1.Version
+	42,  // 175: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	128, // 176: demes.v1.Have.power:type_name -> demes.v1.Power
+	132, // 177: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	130, // 178: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	136, // 179: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	142, // 180: demes.v1.Status.held:type_name -> demes.v1.Held
+	136, // 181: demes.v1.Status.reports:type_name -> demes.v1.Report
+	107, // 182: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	138, // 183: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	139, // 184: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 185: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	146, // 186: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	142, // 187: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	144, // 188: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	146, // 189: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 190: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 191: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	146, // 192: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	146, // 193: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 194: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	71,  // 195: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	71,  // 196: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	127, // 197: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 198: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	124, // 199: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	170, // 200: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	172, // 201: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	176, // 202: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	162, // 203: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	161, // 204: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	88,  // 205: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	146, // 206: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 207: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	157, // 208: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	158, // 209: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	109, // 210: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	122, // 211: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 212: demes.v1.Slip.head:type_name -> demes.v1.Head
+	172, // 213: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	154, // 214: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	159, // 215: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 216: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	172, // 217: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	42,  // 218: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	76,  // 219: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	163, // 220: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	124, // 221: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 222: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	88,  // 223: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	204, // 224: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	183, // 225: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	169, // 226: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	71,  // 227: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	171, // 228: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	103, // 229: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	171, // 230: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	171, // 231: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	126, // 232: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	117, // 233: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	104, // 234: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	86,  // 235: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	125, // 236: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	175, // 237: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 238: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	50,  // 239: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	180, // 240: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	204, // 241: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	183, // 242: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	183, // 243: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	177, // 244: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 245: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	94,  // 246: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	95,  // 247: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 248: demes.v1.Card.head:type_name -> demes.v1.Head
+	178, // 249: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	42,  // 250: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 251: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	85,  // 252: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	184, // 253: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	182, // 254: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	177, // 255: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 256: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 257: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	89,  // 258: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 259: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 260: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	183, // 261: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	184, // 262: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 263: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 264: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	192, // 265: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	200, // 266: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	193, // 267: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	196, // 268: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	188, // 269: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	188, // 270: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	189, // 271: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 272: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 273: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 274: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 275: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	71,  // 276: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	199, // 277: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 278: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	198, // 279: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	201, // 280: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	203, // 281: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	184, // 282: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	184, // 283: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	284, // [284:284] is the sub-list for method output_type
+	284, // [284:284] is the sub-list for method input_type
+	284, // [284:284] is the sub-list for extension type_name
+	284, // [284:284] is the sub-list for extension extendee
+	0,   // [0:284] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18414,7 +18502,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   194,
+			NumMessages:   195,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,6 +1,9 @@
 package outbox
 
 import (
+	"maps"
+
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -88,6 +91,32 @@ func (rm *ReadMarks) ResetRead() {
 	rm.saveAhead()
 	rm.out.Put(readValue, nil)
 	rm.out.Put(receiptValue, nil)
+}
+
+// maxLookBack bounds the log entries that ByAuthor reads.
+const maxLookBack = 200
+
+// ByAuthor returns for each author a sequence number up to which the user has read, settled or not. While messages are
+// unread, it omits the authors who have not written shortly before the read mark.
+func (rm *ReadMarks) ByAuthor() map[demes.DeviceID]uint64 {
+	state, upTo := rm.facts.State(), map[demes.DeviceID]uint64{}
+	maps.Copy(upTo, rm.ahead.upTo)
+	if rm.read >= state.Position {
+		for d, m := range state.Members {
+			upTo[d] = max(upTo[d], m.LastSeq)
+		}
+		return upTo
+	}
+	last := state.Head.Index - (state.Position - rm.read) // each unread message has an entry after the read mark's
+	from := max(last, maxLookBack) - maxLookBack + 1
+	entries, _ := rm.facts.Store().From(rm.facts.ChatID(), from, maxLookBack) // the facts record a failure
+	for _, entry := range entries {
+		if entry.Position != 0 && entry.Position <= rm.read {
+			id := entry.Event.ID
+			upTo[id.Device] = max(upTo[id.Device], id.Seq)
+		}
+	}
+	return upTo
 }
 
 // Read returns the position up to which the user has read the chat.

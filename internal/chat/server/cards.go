@@ -50,7 +50,7 @@ func (p *Pushes) cardOf(d demes.DeviceID, s *subscriber) Card {
 	case len(s.Owed) > 0:
 		p.describeMessages(&card, d, s)
 	case s.Call != nil:
-		card.From, card.Count = s.Call.ID.Device.String(), s.countLacking()
+		card.From, card.Count = s.Call.ID.Device.String(), p.countFor(s)
 		card.CallBeganMs, card.CallEnd = s.Call.BeganAt, s.Call.End
 	case len(s.Invitations) > 0:
 		last := s.Invitations[len(s.Invitations)-1]
@@ -65,7 +65,7 @@ func (p *Pushes) cardOf(d demes.DeviceID, s *subscriber) Card {
 
 // describeMessages adds the newest message that is owed, and how many the browser lacks.
 func (p *Pushes) describeMessages(card *Card, d demes.DeviceID, s *subscriber) {
-	card.Count = s.countLacking()
+	card.Count = p.countFor(s)
 	for _, author := range slices.Backward(p.stored.Authors) {
 		seq, isOwed := s.Owed[author]
 		if !isOwed && len(s.Owed) > 0 {
@@ -77,13 +77,6 @@ func (p *Pushes) describeMessages(card *Card, d demes.DeviceID, s *subscriber) {
 		}
 		return
 	}
-}
-
-func (s *subscriber) countLacking() (count int) {
-	for _, n := range s.Lacks {
-		count += n
-	}
-	return count
 }
 
 // Finished records the outcome of a push.
@@ -130,6 +123,9 @@ func (s *subscriber) clearSent(sent *delivery) {
 		return
 	}
 	maps.DeleteFunc(s.Owed, func(by demes.DeviceID, seq uint64) bool { return seq <= sent.owed[by] })
+	for author, seq := range sent.owed {
+		s.Announced.raise(author, seq)
+	}
 	if s.IsLimited && !s.AwaitsFirst {
 		clear(s.Owed)
 	}

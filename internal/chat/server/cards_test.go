@@ -4,6 +4,7 @@ import (
 	"crypto/ecdh"
 	"crypto/rand"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"testing"
 
@@ -213,5 +214,90 @@ func TestAnAuthorSealsOnlyForSignedKeysOfMembers(t *testing.T) {
 	n.setPreviewKeys(box, []*wire.PreviewKey{forged, extended, expired, removed, valid})
 	if got := n.readersAt(box); len(got) != 1 || string(got[0].GetSignature()) != string(valid.GetSignature()) {
 		t.Errorf("the readers are %v, want only the valid one", got)
+	}
+}
+
+// withSibling makes other a second device of the reader's person.
+func (s *scene) withSibling() *scene {
+	members := s.facts.State().Members
+	members[s.other].Account = members[s.reader].Account
+	return s
+}
+
+func (s *scene) post(from demes.DeviceID, note *wire.PushNote) { s.Step(from, wire.Marshal(note)) }
+
+func (s *scene) wantCount(why string, seq uint64, want int) {
+	s.Helper()
+	s.AddMessage(demes.EventID{Device: s.author, Seq: seq})
+	got := 0
+	for _, wake := range s.pass(2 * minUpdateInterval) {
+		got = wake.Card.Count
+	}
+	if got != want {
+		s.Errorf("%s: the card counts %d, want %d", why, got, want)
+	}
+}
+
+func TestOnlyAPersonsOwnDevicesSilenceTheirBrowser(t *testing.T) {
+	for name, silence := range map[string]func(*scene) *wire.PushNote{
+		"a mute": func(*scene) *wire.PushNote {
+			return &wire.PushNote{Mute: &wire.PushNote_Mute{UntilMs: Forever, Stamp: Forever}}
+		},
+		"a read mark": func(s *scene) *wire.PushNote {
+			return &wire.PushNote{Read: []*wire.Mark{{Device: s.author[:], Seq: Forever}}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t, nil)
+			s.post(s.other, silence(s))
+			s.wantCount("by another person", 1, 1)
+
+			s = newScene(t, nil).withSibling()
+			s.post(s.other, silence(s))
+			s.Review()
+			stored, _ := json.Marshal(s.stored)
+			clear(s.stored.People)
+			s.Restore(journal.Values{valuePushes: stored})
+			s.wantCount("by another device, before a restart", 1, 0)
+			s.facts.State().Members[s.other].Leaving = true
+			s.wantCount("by a device that is being removed", 2, 1)
+		})
+	}
+}
+
+func TestAnOlderChoiceDoesNotEndAMute(t *testing.T) {
+	s := newScene(t, nil).withSibling()
+	s.post(s.other, &wire.PushNote{Mute: &wire.PushNote_Mute{UntilMs: Forever, Stamp: 2}})
+	s.wait(1_000)
+	s.post(s.reader, &wire.PushNote{Subscription: s.stored.Subscribers[s.reader].Subscription, Mute: &wire.PushNote_Mute{Stamp: 1}})
+	s.wantCount("a message", 1, 0)
+	s.announce(s.author, &wire.CallPresence{Role: wire.CallPresence_IN})
+	if wakes := s.DrainWakes(); len(wakes) != 1 || !wakes[0].IsDecoy {
+		t.Errorf("a call causes %+v, want a decoy", wakes)
+	}
+}
+
+func TestOnlyWhoMayDeleteAMessageTakesItOutOfTheCount(t *testing.T) {
+	s := newScene(t, nil)
+	s.wantCount("at first", 1, 1)
+	deletion := &wire.PushNote{Deleted: []*wire.EventRef{wire.PutRef(demes.EventID{Device: s.author, Seq: 1})}}
+	deletion.Subscription = s.stored.Subscribers[s.reader].Subscription
+	s.post(s.reader, deletion)
+	s.wantCount("after a plain member's note", 2, 2)
+	s.post(s.author, deletion)
+	s.post(s.author, deletion)
+	s.wantCount("after the author's, twice", 3, 2)
+}
+
+func TestAServerRemembersABoundedNumberOfMessages(t *testing.T) {
+	s := newScene(t, nil)
+	for seq := range uint64(maxCounted + 50) {
+		s.AddMessage(demes.EventID{Device: s.author, Seq: 1 + seq})
+	}
+	s.wantCount("after a flood", 2*maxCounted, maxCounted)
+	s.post(s.reader, &wire.PushNote{Subscription: s.stored.Subscribers[s.reader].Subscription, Held: []*wire.Mark{{Device: s.author[:], Seq: 2 * maxCounted}}})
+	s.Review()
+	if len(s.stored.Counted) > 0 {
+		t.Error("the server remembers messages that every browser holds")
 	}
 }

@@ -17,8 +17,11 @@ import (
 // valuePushBoxes is the key of a member's push boxes, as JSON.
 var valuePushBoxes = storekey.NewChat("push boxes", storekey.NotInBackup, storekey.KeptOnRejoin)
 
-// ackInterval is the minimum time between a note and one that only acknowledges messages, in ms.
+// ackInterval is the minimum time between a note and one that only says what was received or read, in ms.
 const ackInterval = 1_000
+
+// maxDeleted bounds the deletions in a note.
+const maxDeleted = 99
 
 // maxEarlier bounds the messages that a note names beside the last. They only count.
 const maxEarlier = 99
@@ -26,13 +29,14 @@ const maxEarlier = 99
 // toldTTL is for how long a step wakes its browser only once, in ms. It outlasts the dispatches that have steps.
 const toldTTL = 183 * 24 * 3_600_000
 
-// Wish says which pushes a browser wants of a chat's server.
+// Wish says which pushes a device wants of a chat's server.
 type Wish struct {
 	Subscription []byte // encoded; nil: none
 	IsLimited    bool   // not for this chat's messages, calls and votes
 	AwaitsFirst  bool   // but for its next message
 	PreviewKey   []byte // encoded; nil: it wants no previews
 	IsOutdated   bool   // the page has yet to replace the subscription
+	Mute         Mute   // also without a subscription
 }
 
 // Awaited names the members for whom a change of the members waits, or a new device's history or keys.
@@ -47,6 +51,9 @@ type pushBox struct {
 	Settings []byte   // the subscription and blocks that the server has, as an encoded note
 	Message  uint64   // this device's last message, while the server may not know of it
 	Earlier  []uint64 `json:",omitempty"` // those before it
+
+	Read    marks           `json:",omitempty"` // what the server knows the user to have read
+	Deleted []demes.EventID `json:",omitempty"` // the deletions that it has yet to hear of
 
 	Given demes.Hash `json:",omitzero"` // of the last subscription that the server got, also if that was withdrawn
 
@@ -77,6 +84,8 @@ type PushNotes struct {
 	lapsed   demes.Hash                  // of a subscription that its push service has ended
 	boxes    map[demes.DeviceID]*pushBox // by keeper
 	held     marks                       // the messages that have arrived in this run
+	read     marks                       // what the user has read
+	deletion uint64                      // the sequence number of this device's last deletion in this run
 	received int                         // counts them
 	ackAt    int64                       // Mono ms; 0: no acknowledgement or preview waits
 	preview  ownPreview
@@ -140,7 +149,7 @@ func (n *PushNotes) SetWish(w Wish) (hasChanged bool) {
 	old := n.wish
 	n.wish = w
 	hasSameKeys := bytes.Equal(old.Subscription, w.Subscription) && bytes.Equal(old.PreviewKey, w.PreviewKey)
-	hasSameLimits := old.IsLimited == w.IsLimited && old.AwaitsFirst == w.AwaitsFirst
+	hasSameLimits := old.IsLimited == w.IsLimited && old.AwaitsFirst == w.AwaitsFirst && old.Mute == w.Mute
 	return !hasSameKeys || !hasSameLimits || old.IsOutdated != w.IsOutdated
 }
 
@@ -163,7 +172,7 @@ func (n *PushNotes) MustResubscribe() bool {
 // subscription is current.
 func (n *PushNotes) WakeState() demes.WakeState {
 	switch {
-	case n.wish.Subscription == nil || n.wish.IsLimited || n.wish.IsOutdated:
+	case n.wish.Subscription == nil || n.wish.IsLimited || n.isMuted() || n.wish.IsOutdated:
 		return ""
 	case n.Pusher().IsZero():
 		return demes.WokenByNobody
@@ -281,14 +290,18 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 		}
 	}
 	steps := n.addInvited(note)
+	n.addRead(b, note)
+	if b.Message == note.Message { // otherwise a deletion could overtake its message
+		addDeleted(b, note)
+	}
 	note.Test = n.owesTest && note.Subscription != nil
 	hasSettings := b.isOutOfStep || !bytes.Equal(settings, b.Settings)
 	hasMessage := note.Message != 0 || note.Previews != nil
 	asksForPush := note.Test || len(note.Awaited)+len(steps) > 0
-	hasNews := hasSettings || hasMessage || asksForPush
-	wantsMessages := !note.Limited || note.AwaitsFirst
+	hasNews := hasSettings || hasMessage || asksForPush || len(note.Deleted) > 0
+	wantsMessages := (!note.Limited || note.AwaitsFirst) && !n.isMuted()
 	owesAck := note.Subscription != nil && wantsMessages && b.acked != received
-	if !hasNews && !owesAck {
+	if !hasNews && !owesAck && len(note.Read) == 0 {
 		return
 	}
 	if at := b.queuedAt + ackInterval; !hasNews && n.facts.Now().Mono < at {
@@ -308,6 +321,7 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 		b.Settings, b.isOutOfStep = settings, false
 		b.acked, b.awaited = received, awaited.Voters
 		b.recordTold(steps, n.facts.Now().Wall)
+		b.recordReported(note)
 		b.Earlier = slices.DeleteFunc(b.Earlier, func(seq uint64) bool { return seq <= note.Message })
 		if b.Message == note.Message {
 			b.Message = 0
@@ -317,13 +331,13 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 	})
 }
 
-// settings returns a note with this browser's subscription, and the devices that must not wake it.
+// settings returns a note with the user's mute, this browser's subscription, and the devices that must not wake it.
 func (n *PushNotes) settings() *wire.PushNote {
 	wish := n.wish
 	if wish.Subscription == nil {
-		return &wire.PushNote{}
+		return &wire.PushNote{Mute: n.muteToReport()}
 	}
-	note := &wire.PushNote{Subscription: wish.Subscription, Limited: wish.IsLimited, AwaitsFirst: wish.AwaitsFirst, Lasting: true}
+	note := &wire.PushNote{Subscription: wish.Subscription, Limited: wish.IsLimited, AwaitsFirst: wish.AwaitsFirst, Lasting: true, Mute: n.muteToReport()}
 	if !wish.IsLimited {
 		note.ReturnKey = wire.ReturnKey(n.facts.Found())
 	}

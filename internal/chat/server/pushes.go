@@ -35,6 +35,18 @@ const (
 // marks has a sequence number for each author.
 type marks map[demes.DeviceID]uint64
 
+// raise sets an author's mark to seq if that is higher, and reports whether it was.
+func (m *marks) raise(author demes.DeviceID, seq uint64) bool {
+	if seq <= (*m)[author] {
+		return false
+	}
+	if *m == nil {
+		*m = marks{}
+	}
+	(*m)[author] = seq
+	return true
+}
+
 // Pushes decides which browsers a server wakes, and when (spec/server.md#pushes). The caller sends the pushes of
 // DrainWakes, and reports each to Finished.
 type Pushes struct {
@@ -48,10 +60,13 @@ type Pushes struct {
 		Guests      map[demes.DeviceID]*Guest `json:",omitempty"`
 		Seen        marks                     // a message wakes once, by whichever route it comes first
 		Authors     []demes.DeviceID          `json:",omitempty"` // by their last message, oldest first
+		Counted     counted                   `json:",omitempty"`
+		People      map[string]reports        `json:",omitempty"` // by account
 	}
 	isDirty        bool
 	version        int // changes with Boxes and Lasting, apart from the log
 	resultsVersion int // changes with Results
+	revision       int // changes with anything that is stored
 	elsewhere      func(demes.DeviceID) Lasting
 	due            []Wake
 
@@ -65,6 +80,7 @@ func NewPushes(facts *session.Facts, roster *session.Roster, peers *session.Peer
 	p := &Pushes{facts: facts, roster: roster, peers: peers, out: out}
 	p.previews, p.ringing, p.outdated = map[demes.DeviceID]*wire.Previews{}, marks{}, map[demes.DeviceID]bool{}
 	p.stored.Subscribers, p.stored.Guests, p.stored.Seen = map[demes.DeviceID]*subscriber{}, map[demes.DeviceID]*Guest{}, marks{}
+	p.stored.Counted, p.stored.People = counted{}, map[string]reports{}
 	return p
 }
 
@@ -82,11 +98,15 @@ func (p *Pushes) Step(from demes.DeviceID, raw []byte) {
 	p.deleteGuest(from)
 	p.subscribe(from, note, p.facts.State().Members[from].IsBrowser())
 	p.RecordOpen(from)
+	p.recordReport(from, note)
 	for _, seq := range note.GetEarlier()[:min(len(note.GetEarlier()), maxEarlier)] {
 		p.addMessage(demes.EventID{Device: from, Seq: seq}, mailedAckTimeout)
 	}
 	p.addMessage(demes.EventID{Device: from, Seq: note.GetMessage()}, mailedAckTimeout)
 	p.addPreviews(from, note.GetPreviews())
+	for _, deleted := range note.GetDeleted()[:min(len(note.GetDeleted()), maxDeleted)] {
+		p.deleteMessage(from, wire.GetRef(deleted))
+	}
 	for _, voter := range note.GetAwaited() {
 		if wire.Device(voter) != from {
 			p.await(wire.Device(voter), from, note.GetAwaitedForJoin())
@@ -122,7 +142,7 @@ func (p *Pushes) invite(d demes.DeviceID, one invitation) {
 
 // await schedules a push to a member, on behalf of another whose change waits for it.
 func (p *Pushes) await(d, by demes.DeviceID, isForJoin bool) {
-	if s := p.stored.Subscribers[d]; s != nil && !s.IsLimited {
+	if s := p.stored.Subscribers[d]; s != nil && !s.IsLimited && !p.isMuted(d) {
 		s.AwaitedBy[by] = true
 		s.IsForJoin = s.IsForJoin || isForJoin
 		p.schedule(s, ackTimeout)
@@ -135,6 +155,8 @@ func (p *Pushes) RecordOpen(d demes.DeviceID) {
 	s := p.stored.Subscribers[d]
 	if s != nil {
 		s.updates = nil
+		p.isDirty = p.isDirty || s.CorrectedAt != 0
+		s.CorrectedAt, s.IsReadElsewhere = 0, false // its page counts for itself
 	}
 	if s == nil || s.PausedUntil == 0 && !s.hasStep() {
 		return
@@ -158,12 +180,16 @@ func (p *Pushes) addMessage(id demes.EventID, timeout int64) {
 	p.stored.Authors = slices.DeleteFunc(p.stored.Authors, func(d demes.DeviceID) bool { return d == id.Device || !state.IsMember(d) })
 	p.stored.Authors = append(p.stored.Authors, id.Device)
 	p.inherit(state.AccountOf(id.Device))
+	p.stored.Counted[id.Device] = append(p.stored.Counted[id.Device], id.Seq)
 	for d, s := range p.stored.Subscribers {
-		wantsIt := !s.IsLimited || s.AwaitsFirst
+		wantsIt := (!s.IsLimited || s.AwaitsFirst) && !p.isMuted(d)
 		canReadIt := state.IsMember(d) && !p.awaitsWelcome(d)
-		if wantsIt && canReadIt && state.AccountOf(d) != state.AccountOf(id.Device) {
-			s.owe(id)
+		isNews := state.AccountOf(d) != state.AccountOf(id.Device) && id.Seq > p.readBy(d, id.Device)
+		if wantsIt && canReadIt && isNews {
+			s.Owed[id.Device] = id.Seq
 			p.schedule(s, timeout)
+		} else {
+			s.Skipped.raise(id.Device, id.Seq)
 		}
 	}
 }
@@ -187,20 +213,27 @@ func (p *Pushes) Review() {
 	}
 	p.prunePreviews()
 	if p.isDirty {
+		p.pruneCounted()
+		p.pruneReports()
+		p.revision++
 		value, _ := json.Marshal(p.stored) // never fails
 		p.out.Put(valuePushes, value)
 		p.isDirty = false
 	}
 }
 
+// isBarred reports whether nothing of a device may wake a subscriber.
+func (p *Pushes) isBarred(s *subscriber, by demes.DeviceID) bool {
+	return p.roster.IsOut(by) || s.blocks(p.facts.State().AccountOf(by))
+}
+
 // advance cancels a push that has lost its reasons, or starts it if it is due.
 func (p *Pushes) advance(d demes.DeviceID, s *subscriber) {
 	now, subscription := p.facts.Now().Wall, s.decode()
-	isBarred := func(by demes.DeviceID) bool { return p.roster.IsOut(by) || s.blocks(p.facts.State().AccountOf(by)) }
+	isBarred := func(by demes.DeviceID) bool { return p.isBarred(s, by) }
 	maps.DeleteFunc(s.Owed, func(by demes.DeviceID, seq uint64) bool {
-		return seq <= s.Held[by] || isBarred(by) || s.rung.covers(by, seq)
+		return seq <= s.countsAfter(by) || isBarred(by) || s.rung.covers(by, seq)
 	})
-	maps.DeleteFunc(s.Lacks, func(by demes.DeviceID, _ int) bool { return isBarred(by) })
 	maps.DeleteFunc(s.AwaitedBy, func(by demes.DeviceID, _ bool) bool { return isBarred(by) })
 	s.Invitations = slices.DeleteFunc(s.Invitations, func(one invitation) bool { return isBarred(one.By) })
 	isLinked := p.peers.IsConnected(d)

@@ -63,7 +63,7 @@ func (p *Pushes) startRing(d demes.DeviceID, s *subscriber, r ring) {
 	}
 	s.rung = r
 	card := Card{Chat: p.facts.ChatID().String(), CallBeganMs: r.BeganAt}
-	isDecoy := s.IsLimited || s.blocks(p.facts.State().AccountOf(r.ID.Device))
+	isDecoy := s.IsLimited || p.isMuted(d) || s.blocks(p.facts.State().AccountOf(r.ID.Device))
 	if !isDecoy {
 		card.From, s.Call = r.ID.Device.String(), &r
 		p.schedule(s, 0)

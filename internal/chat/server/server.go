@@ -2,7 +2,8 @@
 // offers its mailbox to the members (this file), and an admin decides whether the chat uses it (offers.go).
 // replacement.go says which keeper has taken the place of a lost one.
 // The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go), for a join
-// (push_guests.go), and for a call (ring.go). subscribers.go has whom it can wake, cards.go what a push says,
+// (push_guests.go), and for a call (ring.go). subscribers.go has whom it can wake, people.go what their
+// people have read and muted, counts.go what is left to count, cards.go what a push says,
 // previews.go the texts that authors seal for it, and results.go what the push services answer. It admits their calls to its relay
 // (callers.go), of which they learn from its offer (call_relays.go).
 package server

@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"golang.org/x/time/rate"
@@ -26,13 +27,18 @@ type subscriber struct {
 	PreviewKey []byte `json:",omitempty"` // encoded
 
 	Held        marks
+	Skipped     marks                   `json:",omitempty"` // up to where messages do not count, though it may lack them
+	Announced   marks                   `json:",omitempty"` // up to where it has had a push
 	Owed        marks                   // the messages that need a push
-	Lacks       map[demes.DeviceID]int  `json:",omitempty"` // how many messages of each author are beyond Held
 	AwaitedBy   map[demes.DeviceID]bool // the members who wait for it in this chat
 	IsForJoin   bool                    `json:",omitempty"` // one of them waits with a join
 	Invitations []invitation            `json:",omitempty"` // to other chats, oldest first
 	IsAnswered  bool                    `json:",omitempty"` // it is a guest, and has yet to hear that
 	Call        *ring                   `json:",omitempty"` // whose end it has yet to hear
+
+	// Since the browser was last open:
+	CorrectedAt     int64 `json:",omitempty"` // when another device last lowered its count; 0: none has
+	IsReadElsewhere bool  `json:",omitempty"` // all that it holds was read or muted on another device
 
 	OwedAt      int64 // of the newest reason
 	DueAt       int64 // 0: no push is owed
@@ -54,8 +60,9 @@ type invitation struct {
 	Chat demes.ChatID `json:",omitzero"`
 }
 
-func newSubscriber(subscription []byte) *subscriber {
-	return &subscriber{Subscription: subscription, Held: marks{}, Owed: marks{}, AwaitedBy: map[demes.DeviceID]bool{}}
+// newSubscriber returns a subscriber for whom the messages after seen count.
+func newSubscriber(subscription []byte, seen marks) *subscriber {
+	return &subscriber{Subscription: subscription, Held: marks{}, Skipped: maps.Clone(seen), Owed: marks{}, AwaitedBy: map[demes.DeviceID]bool{}}
 }
 
 // decode returns the subscription, or nil if no push can reach it.
@@ -95,25 +102,9 @@ func (s *subscriber) cancel() {
 	s.Call, s.DueAt = nil, 0
 }
 
-// owe records a message that needs a push.
-func (s *subscriber) owe(id demes.EventID) {
-	s.Owed[id.Device] = id.Seq
-	if s.Lacks == nil {
-		s.Lacks = map[demes.DeviceID]int{}
-	}
-	if id.Seq > s.Held[id.Device] {
-		s.Lacks[id.Device]++
-	}
-}
-
-// hold records the last message that the browser has of an author, who has written up to seen.
-func (s *subscriber) hold(id demes.EventID, seen uint64) {
-	s.Held[id.Device] = id.Seq
-	if id.Seq >= seen {
-		delete(s.Lacks, id.Device)
-	} else if lacks := s.Lacks[id.Device]; uint64(lacks) > seen-id.Seq {
-		s.Lacks[id.Device] = int(seen - id.Seq)
-	}
+// countsAfter returns the sequence number after which an author's messages are news to the browser.
+func (s *subscriber) countsAfter(author demes.DeviceID) uint64 {
+	return max(s.Held[author], s.Skipped[author])
 }
 
 // subscribe stores or deletes a device's subscription, and records what it holds.
@@ -126,7 +117,7 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 	s := p.stored.Subscribers[d]
 	if s == nil || !slices.Equal(s.Subscription, raw) {
 		p.unsubscribe(d)
-		s = newSubscriber(raw)
+		s = newSubscriber(raw, p.stored.Seen)
 		p.stored.Subscribers[d] = s
 	}
 	before := *s
@@ -134,8 +125,7 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 	s.IsLimited, s.AwaitsFirst = note.GetLimited(), note.GetAwaitsFirst()
 	s.Blocked, s.ReturnKey, s.LastingSince = nil, nil, 0
 	if s.IsLimited && !s.AwaitsFirst {
-		clear(s.Owed)
-		clear(s.Lacks)
+		s.Skipped = maps.Clone(p.stored.Seen)
 	}
 	p.setPreviewKey(d, s, note.GetPreviewKey())
 	if note.GetLasting() {
@@ -157,7 +147,7 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 			if s.DueAt != 0 && mark.GetSeq() > s.Held[author] { // it is keeping up with a conversation
 				s.DueAt = max(s.DueAt, s.OwedAt+ackTimeout)
 			}
-			s.hold(demes.EventID{Device: author, Seq: mark.GetSeq()}, p.stored.Seen[author])
+			s.Held[author] = mark.GetSeq()
 		}
 	}
 }
@@ -202,7 +192,7 @@ func (p *Pushes) inherit(account demes.AccountID) {
 			continue
 		}
 		if known := p.elsewhere(d); known.Subscription != nil {
-			p.stored.Subscribers[d] = newSubscriber(known.Subscription)
+			p.stored.Subscribers[d] = newSubscriber(known.Subscription, p.stored.Seen)
 			p.stored.Subscribers[d].Blocked = known.Blocked
 		}
 	}

@@ -18,13 +18,24 @@ type Wake struct {
 type Card struct {
 	Chat    string `json:"chat,omitempty"`
 	From    string `json:"from,omitempty"`  // the device of the author, caller or inviter
-	Count   int    `json:"count,omitempty"` // of the messages that the browser lacks
+	Count   int    `json:"count,omitempty"` // of the unread messages that the browser lacks
 	Seq     uint64 `json:"seq,omitempty"`   // with Preview: of its message
 	Preview []byte `json:"preview,omitempty"`
 	Step    Step   `json:"step,omitempty"`
 
 	CallBeganMs int64   `json:"call_began_ms,omitempty"` // Unix ms
 	CallEnd     CallEnd `json:"call_end,omitempty"`      // empty: it rings
+
+	Corrections []Correction `json:"corrections,omitempty"`
+}
+
+// Correction is the count of a chat in which other devices have read, muted or deleted messages. It travels with the
+// next push of any chat, because a browser must show a notification for each push.
+type Correction struct {
+	Chat   string `json:"chat"` // the beginning of its id
+	Count  int    `json:"count,omitempty"`
+	IsRead bool   `json:"read,omitempty"` // the messages that the browser holds count no more
+	At     int64  `json:"-"`              // Unix ms of the last change
 }
 
 // Rings reports whether the push is for a call that has not ended.

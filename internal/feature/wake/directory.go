@@ -1,6 +1,7 @@
 package wake
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -10,7 +11,10 @@ import (
 	"github.com/demes-chat/demes/internal/chat/server"
 )
 
-// directory lets each chat of a server use the subscriptions that browsers have given the others, and sums up
+// maxCorrections bounds the corrections in a push, which also has to fit a preview.
+const maxCorrections = 10
+
+// directory lets each chat of a server use the subscriptions and counts of the others, and sums up
 // their results. The chats persist them. It is safe for concurrent use.
 type directory struct {
 	mu    sync.Mutex
@@ -23,6 +27,9 @@ type listing struct {
 
 	resultsVersion int
 	results        map[demes.DeviceID]demes.PushResultView
+
+	revision    int
+	corrections map[demes.DeviceID]server.Correction
 }
 
 // update copies a chat's subscriptions if they have changed.
@@ -44,7 +51,29 @@ func (dir *directory) update(c *chat.Chat) {
 	if version := c.Pushes().ResultsVersion(); !isListed || one.resultsVersion != version {
 		one.resultsVersion, one.results = version, c.Pushes().Results()
 	}
+	if revision := c.Pushes().Revision(); !isListed || one.revision != revision {
+		one.revision, one.corrections = revision, c.Pushes().Corrections()
+	}
 	dir.chats[id] = one
+}
+
+// corrections returns those for a browser's push in a chat: that chat's own, and then the newest of the others.
+func (dir *directory) corrections(d demes.DeviceID, in demes.ChatID) []server.Correction {
+	dir.mu.Lock()
+	defer dir.mu.Unlock()
+	var own, others []server.Correction
+	for id, chat := range dir.chats {
+		one, has := chat.corrections[d]
+		switch {
+		case has && id == in:
+			own = append(own, one)
+		case has:
+			others = append(others, one)
+		}
+	}
+	slices.SortFunc(others, func(a, b server.Correction) int { return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Chat, b.Chat)) })
+	all := append(own, others...)
+	return all[:min(len(all), maxCorrections)]
 }
 
 // newestResults returns the answer to each browser's last push, in any chat.

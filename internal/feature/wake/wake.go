@@ -18,6 +18,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/storekey"
 )
 
@@ -157,9 +158,9 @@ func (s *Service) persist(edit func(*state) error) error {
 
 // Prepare calls Resubscribe in a browser. On a server, it gives a chat the outcomes of its pushes. The chat's goroutine
 // calls it before each iteration of its event loop.
-func (s *Service) Prepare(c *chat.Chat, isMuted func() bool) {
+func (s *Service) Prepare(c *chat.Chat, mute server.Mute) {
 	if s.cfg.Browser {
-		s.Resubscribe(c, isMuted)
+		s.Resubscribe(c, mute)
 		return
 	}
 	if c.Facts().Config().Server.Origin != "" {
@@ -182,6 +183,7 @@ func (s *Service) Update(c *chat.Chat) {
 	s.directory.update(c)
 	for _, wake := range c.Pushes().DrainWakes() {
 		id := c.Facts().ChatID()
+		wake.Card.Corrections = s.directory.corrections(wake.To, id)
 		s.pushes.Go(func() { s.push(id, wake) })
 	}
 }

@@ -23,24 +23,27 @@ func (now state) subscription() *wire.Subscription {
 	return &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey, P256Dh: now.P256dh, Auth: now.Auth}
 }
 
-// Resubscribe gives a chat this browser's current subscription, and reports whether that has changed. The page may be
-// closed right after a mute, so the chat's goroutine also calls it before it rests.
-func (s *Service) Resubscribe(c *chat.Chat, isMuted func() bool) bool {
+// Resubscribe gives a chat this browser's current subscription and the user's mute, and reports whether either has
+// changed. The page may be closed right after a mute, so the chat's goroutine also calls it before it rests.
+func (s *Service) Resubscribe(c *chat.Chat, mute server.Mute) bool {
 	now, pusher := s.current(), c.PushNotes().Pusher()
 	own, isKnown := now.subscription(), slices.Contains(now.Servers, pusher)
 	var wish server.Wish
 	switch {
 	case own == nil:
 	case !c.Roster().IsSilent():
-		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: isMuted()}
+		wish = server.Wish{Subscription: wire.Marshal(own)}
 		if !isKnown && !pusher.IsZero() {
 			s.addServer(pusher)
 		}
 	case !isKnown || s.cfg.IsFromStranger(c.Facts().ChatID()):
-	case c.Roster().IsBlocked() || isMuted(): // the server must not take the subscription of another chat
+	case c.Roster().IsBlocked() || s.cfg.Now().Wall < mute.Until: // the server must not take the subscription of another chat
 		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: true}
 	case !c.HasMessage():
 		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: true, AwaitsFirst: true}
+	}
+	if !c.Roster().IsSilent() {
+		wish.Mute = mute
 	}
 	wish.IsOutdated = now.NextKey != nil
 	if wish.Subscription != nil && !wish.AwaitsFirst {

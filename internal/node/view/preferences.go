@@ -13,6 +13,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature/preferences"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -151,11 +152,15 @@ func (d *chatPrefs) muted() bool {
 	return time.UnixMilli(d.cfg.Now().Wall).Before(d.stored.MutedUntil)
 }
 
-// IsQuiet reports whether the user wants no notifications for the chat's ordinary messages.
-func (f *Feed) IsQuiet() bool {
+// Mute returns until when the user wants no notifications for the chat's ordinary messages.
+func (f *Feed) Mute() server.Mute {
 	prefs, err := f.Prefs()
+	mute := server.Mute{Until: max(prefs.MutedUntil.UnixMilli(), 0), Stamp: uint64(max(prefs.At.Notify, prefs.At.Muted))}
 	wantsAll := prefs.Notify == "" || prefs.Notify == demes.NotifyAll
-	return err != nil || !wantsAll || f.prefs.muted()
+	if err != nil || !wantsAll {
+		mute.Until = server.Forever
+	}
+	return mute
 }
 
 // ChangePrefs applies and persists a change to the chat's preferences, and returns the result in its UI form.

@@ -9,6 +9,14 @@ import { openPreview, type Preview } from './preview'
 const RINGS_MS = 90_000
 const MAX_COUNT = 1000
 
+/** The count of a chat in which other devices have read, muted or deleted messages. */
+interface Correction {
+  /** The beginning of its id. */
+  chat: string
+  count: number
+  isRead: boolean
+}
+
 /** `Card` in internal/chat/server. Whoever has the subscription can write it, so only a preview is trusted. */
 interface Push {
   chat?: string
@@ -19,21 +27,30 @@ interface Push {
   step?: string
   callBegan?: number
   callEnd?: string
+  corrections: Correction[]
 }
 
 const textOf = (value: unknown) => (typeof value === 'string' ? value : undefined)
 const idOf = (value: unknown) => (typeof value === 'string' && /^[a-z2-7]{52}$/u.test(value) ? value : undefined)
 const numberOf = (value: unknown) => (typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : undefined)
 
+const countOf = (value: unknown) => Math.min(numberOf(value) ?? 0, MAX_COUNT)
+
+function correctionsOf(value: unknown): Correction[] {
+  const all = Array.isArray(value) ? (value as (Record<string, unknown> | null)[]) : []
+  return all.map((one) => ({ chat: textOf(one?.['chat']) ?? '', count: countOf(one?.['count']), isRead: one?.['read'] === true })).filter(({ chat }) => chat !== '')
+}
+
 function parse(data: { json(): unknown } | null): Push {
   try {
     const body = data?.json() as Record<string, unknown>
     return {
-      chat: idOf(body['chat']), from: idOf(body['from']), count: Math.min(numberOf(body['count']) ?? 0, MAX_COUNT), seq: numberOf(body['seq']),
+      chat: idOf(body['chat']), from: idOf(body['from']), count: countOf(body['count']), seq: numberOf(body['seq']),
       preview: textOf(body['preview']), step: textOf(body['step']), callBegan: numberOf(body['call_began_ms']), callEnd: textOf(body['call_end']),
+      corrections: correctionsOf(body['corrections']),
     }
   } catch {
-    return { count: 0 }
+    return { count: 0, corrections: [] }
   }
 }
 
@@ -80,10 +97,26 @@ async function record({ chat, from, seq, preview, count }: Push, directory: Dire
   const isSealed = from !== undefined && seq !== undefined && preview !== undefined
   const opened = isSealed ? await openPreview({ chat, from, seq, preview }, directory, now) : undefined
   const before = directory.pushed.get(chat) ?? { count: 0, shown: {} }
-  const after = { count: count || before.count, shown: { ...before.shown, ...(isSealed && opened !== undefined && { [from]: seq }) } }
+  const after = { ...before, count: count || before.count, shown: { ...before.shown, ...(isSealed && opened !== undefined && { [from]: seq }) } }
   directory.pushed.set(chat, after)
   return writePushed(chat, after).then(() => opened, () => undefined) // otherwise it could be shown again
 }
+
+/** Applies corrections, in the directory too. Returns the chats that have no unread message left. */
+async function correct(corrections: Correction[], directory: Directory): Promise<string[]> {
+  const corrected = [...directory.chats.keys()].flatMap((id) => corrections.filter(({ chat }) => id.startsWith(chat)).map(({ count, isRead }) => ({ chat: id, count, isRead })))
+  await Promise.all(corrected.map(({ chat, count, isRead }) => {
+    const after = { count, isRead, shown: directory.pushed.get(chat)?.shown ?? {} }
+    directory.pushed.set(chat, after)
+    return writePushed(chat, after).catch(() => undefined) // the next push has it again
+  }))
+  return corrected.map(({ chat }) => chat).filter((chat) => unreadIn(chat, directory) === 0)
+}
+
+/** How many of the messages that the page has seen are unread. */
+const heldUnreadIn = (chat: string, { chats, pushed }: Directory) => (pushed.get(chat)?.isRead === true ? 0 : chats.get(chat)?.unread ?? 0)
+
+const unreadIn = (chat: string, directory: Directory) => heldUnreadIn(chat, directory) + (directory.pushed.get(chat)?.count ?? 0)
 
 async function loadDirectory(now: number): Promise<Directory> {
   try {
@@ -99,17 +132,18 @@ async function loadDirectory(now: number): Promise<Directory> {
 export async function cardOf(data: { json(): unknown } | null, now = Date.now()): Promise<Pushed> {
   const push = parse(data)
   const directory = await loadDirectory(now)
+  const read = await correct(push.corrections, directory)
   const preview = await record(push, directory, now)
   const { lang, t } = translator(directory.settings?.language)
   const entry = directory.chats.get(push.chat ?? '')
   const sender = { who: nameOf(push, directory), isTitle: entry?.isPair ?? true }
   const call = push.callBegan === undefined ? undefined : describeCall(push, sender, now, t)
-  const body = describeStep(push.step, t) ?? call ?? describeMessages((entry?.unread ?? 0) + Math.max(push.count, 1), sender, preview, t)
-  const counts = [...directory.chats.values()].map(({ id, unread }) => unread + (directory.pushed.get(id)?.count ?? 0))
+  const body = describeStep(push.step, t) ?? call ?? describeMessages(heldUnreadIn(push.chat ?? '', directory) + Math.max(push.count, 1), sender, preview, t)
+  const counts = [...directory.chats.keys()].map((id) => unreadIn(id, directory))
   const isNewChat = entry === undefined && push.chat !== undefined
   return {
     chat: push.chat, title: entry === undefined ? sender.who : entry.title, body, lang, sentAt: preview?.sentAt,
     silent: directory.settings?.sound === false || push.callEnd === 'elsewhere',
-    badge: counts.reduce((sum, n) => sum + n, isNewChat ? 1 : 0),
+    badge: counts.reduce((sum, n) => sum + n, isNewChat ? 1 : 0), read: read.filter((chat) => chat !== push.chat),
   }
 }

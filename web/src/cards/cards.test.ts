@@ -40,6 +40,21 @@ it('shows chat, author and text, and counts for the badge', async () => {
   expect(await push({ chat, from: other, count: 3 })).toMatchObject({ body: '3 new messages, the last one from Ben', badge: 5 })
 })
 
+it('stops counting what was read on another device, until the page counts again', async () => {
+  await prepare({ unread: 4 })
+  const corrections = [{ chat: chat.slice(0, 8), count: 1, read: true }, { chat: SECOND_CHAT.slice(0, 8), read: true }]
+  expect(await push({ chat, from: other, count: 1, corrections })).toMatchObject({ body: 'Ben: New message', badge: 1, read: [SECOND_CHAT] })
+  expect(await push({ chat, from: other, count: 2 })).toMatchObject({ badge: 2, read: [] })
+  await prepare({ unread: 4 })
+  expect(await push({ chat, from: other, count: 1, corrections: [null, { chat: '', read: true }] })).toMatchObject({ badge: 7 })
+})
+
+it('lowers the count of another chat in which a message was deleted', async () => {
+  await prepare()
+  await push({ chat: SECOND_CHAT, from: other, count: 3 })
+  expect(await push({ chat, from: other, count: 1, corrections: [{ chat: SECOND_CHAT.slice(0, 8), count: 2 }] })).toMatchObject({ badge: 5, read: [] })
+})
+
 it('words files in the language that the user has chosen', async () => {
   await prepare({ isPair: true }, { language: 'de', sound: false })
   expect(await push({ ...sealed, preview: vector.photos })).toMatchObject({ body: '📷 2 Fotos', lang: 'de', silent: true })

@@ -19,6 +19,8 @@ export interface ChatEntry {
 export interface PushedEntry {
   /** The messages that the page has not seen. */
   count: number
+  /** Those that it has seen were read on another device. */
+  isRead?: boolean
   /** The last preview that was shown of each device. */
   shown: Record<string, number>
 }

@@ -9,4 +9,6 @@ export interface Pushed {
   badge?: number
   /** When the message was written, in Unix ms. Default: now. */
   sentAt?: number
+  /** Other chats, whose notifications say nothing new any more. */
+  read?: string[]
 }

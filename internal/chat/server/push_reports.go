@@ -1,0 +1,84 @@
+package server
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A member tells the server what its user has read, muted and deleted, because closed browsers cannot learn that
+// (spec/server.md#a-persons-browsers).
+
+// maxUnreported bounds the deletions that wait for a note. Further ones go on counting.
+const maxUnreported = maxCounted
+
+// hasOtherBrowser reports whether the user has another device that the server may have to wake.
+func (n *PushNotes) hasOtherBrowser() bool {
+	for d, m := range n.facts.State().Members {
+		isSibling := d != n.facts.Self() && m.IsBrowser() && n.roster.IsMine(d)
+		if isSibling && !n.roster.IsOut(d) {
+			return true
+		}
+	}
+	return false
+}
+
+func (n *PushNotes) isMuted() bool { return n.facts.Now().Wall < n.wish.Mute.Until }
+
+// muteToReport returns the user's choice, or nil if no browser needs it.
+func (n *PushNotes) muteToReport() *wire.PushNote_Mute {
+	mute := n.wish.Mute
+	if mute == (Mute{}) || n.wish.Subscription == nil && !n.hasOtherBrowser() {
+		return nil
+	}
+	return &wire.PushNote_Mute{UntilMs: mute.Until, Stamp: mute.Stamp}
+}
+
+// RecordRead records that the user has read on. lastRead returns the last message that was read of each author, and is
+// called only if the server may learn that.
+func (n *PushNotes) RecordRead(lastRead func() map[demes.DeviceID]uint64) {
+	isPrivate := n.roster.HidesRead() || n.roster.IsSilent()
+	if len(n.boxes) == 0 || isPrivate || !n.hasOtherBrowser() {
+		return
+	}
+	for author, seq := range lastRead() {
+		if !n.roster.IsMine(author) {
+			n.read.raise(author, seq)
+		}
+	}
+}
+
+// addRead adds the read marks that the server lacks to a note.
+func (n *PushNotes) addRead(b *pushBox, note *wire.PushNote) {
+	for _, author := range demes.SortedDevices(n.read) {
+		if seq := n.read[author]; seq > b.Read[author] {
+			note.Read = append(note.Read, &wire.Mark{Device: author[:], Seq: seq})
+		}
+	}
+}
+
+// AddDeletion records that this device has deleted a message for everyone, by its event with the sequence number seq.
+func (n *PushNotes) AddDeletion(seq uint64, message demes.EventID) {
+	b := n.boxes[n.Pusher()]
+	if b == nil || seq <= n.deletion || len(b.Deleted) >= maxUnreported {
+		return
+	}
+	n.deletion = seq
+	b.Deleted = append(b.Deleted, message)
+	n.persist()
+}
+
+func addDeleted(b *pushBox, note *wire.PushNote) {
+	for _, id := range b.Deleted[:min(len(b.Deleted), maxDeleted)] {
+		note.Deleted = append(note.Deleted, wire.PutRef(id))
+	}
+}
+
+// recordReported records that the server has a note's read marks and deletions.
+func (b *pushBox) recordReported(note *wire.PushNote) {
+	for _, mark := range note.GetRead() {
+		b.Read.raise(wire.Device(mark.GetDevice()), mark.GetSeq())
+	}
+	b.Deleted = slices.Delete(b.Deleted, 0, len(note.GetDeleted()))
+}
