@@ -22,13 +22,10 @@ interface Reminder {
   isDue: (account: Account, devices: Devices | undefined, used: boolean) => boolean
 }
 
-/** The question with which a recovery ends. No other hint comes before it. */
-export const LOST_DEVICE = 'lost device'
-
 /** The most urgent comes first. */
 const REMINDERS: Reminder[] = [
   {
-    id: LOST_DEVICE, label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices', group: 'devices', warns: true,
+    id: 'lost device', label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices', group: 'devices', warns: true,
     isDue: (account, devices) => account.recovered === true &&
       devices?.devices.some((device) => device.revoked !== true && Date.parse(device.added_at) < account.device_number * 1000) === true,
   },
@@ -59,6 +56,8 @@ export function useReminder(account: Account | undefined, devices: Devices | und
   }
   return { reminder, later, putOff }
 }
+
+export type Reminders = ReturnType<typeof useReminder>
 
 /** Reminds the user of one thing that protects their account. */
 export function AccountHint({ reminder, onOpen, onLater }: { reminder: Reminder; onOpen: () => void; onLater: () => void }) {

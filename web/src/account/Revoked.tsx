@@ -1,10 +1,37 @@
+import { useState } from 'react'
+import { inApp } from '../android/port'
 import type { Chat } from '../api/types'
 import { harmlessName } from '../text/harmless'
+import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { laterDialog } from '../ui/later'
+import { isWebapp } from '../webapp/site'
 import { tRich, t } from '../words/words'
 
-/** Says on a revoked device that it is one. */
+const EraseDialog = laterDialog(async () => (await import('./EraseDialog')).EraseDialog)
+
+const isPhone = () => isWebapp() || inApp()
+
+/** A phone has one profile, which has to go before it can be used again. */
+function RevokedPhone() {
+  const [isAsking, setIsAsking] = useState(false)
+  return (
+    <div className="revoked-phone">
+      <p><strong>{t('This device was removed from your account')}.</strong> {t('It keeps the messages it has, but gets no new ones.')}</p>
+      <Button aria-haspopup="dialog" onClick={() => setIsAsking(true)}>{t('Start again')}</Button>
+      <EraseDialog open={isAsking} onClose={() => setIsAsking(false)} />
+    </div>
+  )
+}
+
+/** A phone's list of chats hides the chats' own banners. */
+export function RevokedHint() {
+  return isPhone() && <aside className="words-hint" aria-label={t('Your devices')}><RevokedPhone /></aside>
+}
+
+/** Says on a revoked device that it is one, and how to use it again. */
 export function RevokedHere() {
+  if (isPhone()) return <RevokedPhone />
   return (
     <p>
       <strong>{t('This device was removed from your account')}.</strong>{' '}

@@ -46,6 +46,9 @@ export function saveInApp(name: string, content: Blob, onSaved?: () => void): bo
 /** Has the app keep the microphone when the screen goes off. */
 export const tellMicrophone = (on: boolean) => void app?.port.inTurn((ask) => ask('microphone', { on: on ? '1' : '0' })).catch(() => undefined)
 
+/** Has Android delete all data of the app, which ends it. */
+export const eraseApp = async () => void (await app?.port.inTurn((ask) => ask('erase')))
+
 /** Returns whether the app keeps the phone's processor awake, after changing that if `on` is given. */
 export async function staysConnected(on?: boolean): Promise<boolean> {
   const answer = await app?.port.inTurn((ask) => ask('connected', on === undefined ? {} : { on: on ? '1' : '0' }))

@@ -122,7 +122,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         {canManage(chat, me) && serversWithWarnings(chat).map((server) => <ServerWarning key={server.keeper} server={server} />)}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.suggests_admin === true && chat.server_offer === undefined && <AdminHint chat={chat} names={names} />}
-        {hidesList && !isInCall && <WakingHint isInChat />}
+        {hidesList && !isInCall && chat.problem?.code !== 'device-revoked' && <WakingHint isInChat />}
         <Boundary><PinnedBar room={room} /></Boundary>
         <HostNews chat={chat} names={names} />
         <Boundary>

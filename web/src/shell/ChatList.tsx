@@ -47,6 +47,7 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
         <ul className="list-chats">
           {hasJoins && <OfferedChats />}
           {shown.map((room) => <ChatListItem key={room.chat.id} room={room} selected={room.chat.id === selected} />)}
+          {(isRejoining || hasJoins) && <li className="list-joins"><Returning isInList /><WaitingJoins isInList /></li>}
           {archived.length > 0 && (
             <li>
               <Button look="quiet" className="list-archive" aria-expanded={showArchived} onClick={() => setShowArchived(!showArchived)}>
@@ -57,8 +58,6 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
           )}
         </ul>
       </ListSearch>
-      {isRejoining && <Returning />}
-      {hasJoins && <WaitingJoins />}
       {offer !== null && <OpenedOffer key={offer} chat={offer} />}
       <UserMenu onOpen={onOpen} />
     </nav>

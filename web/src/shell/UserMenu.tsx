@@ -1,28 +1,22 @@
 import { useState } from 'react'
-import { AccountHint, LOST_DEVICE, useReminder } from '../account/AccountHint'
-import { DeviceHint } from '../account/DeviceHint'
+import { useReminder } from '../account/AccountHint'
 import { MoveDialog } from '../account/MoveDialog'
 import { useAccount } from '../account/useAccount'
 import { useDevices } from '../account/useDevices'
 import { inApp } from '../android/port'
-import { AutostartOffer } from '../desktop/Autostart'
-import { Outdated } from '../desktop/Outdated'
 import { useOwnPicture } from '../members/useOwnPicture'
 import { useOpenSection } from '../settings/useOpenSection'
 import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
 import { Icon } from '../ui/Icon'
 import { Menu, MenuItem, MenuLine } from '../ui/Menu'
-import { later, laterDialog, soon } from '../ui/later'
-import { isWebapp } from '../webapp/site'
+import { laterDialog } from '../ui/later'
 import { t } from '../words/words'
 import { useCan, useSession, useStore } from '../state/context'
+import { Hint } from './Hint'
 import type { DialogName } from './useShortcuts'
 
-const NotifyHint = soon(async () => (await import('../notifications/NotifyHint')).NotifyHint)
 const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
-const SaveWords = later(async () => (await import('../webapp/SaveWords')).SaveWords)
-const EvictionHint = later(async () => (await import('../webapp/EvictionHint')).EvictionHint)
 const QuitDialog = laterDialog(async () => (await import('../desktop/Quit')).QuitDialog)
 const PairDialog = laterDialog(async () => (await import('../installed/PairDialog')).PairDialog)
 const AddDeviceDialog = laterDialog(async () => (await import('../account/AddDeviceDialog')).AddDeviceDialog)
@@ -40,23 +34,24 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   const [section, setSection] = useOpenSection()
   const [comparing, setComparing] = useState<'add' | 'move' | null>(null)
   const used = useStore((state) => Object.values(state.rooms).some((room) => room.chat.position >= WORDS_AFTER))
-  const { reminder, later: remindLater, putOff } = useReminder(account?.account, devices?.devices, used)
+  const reminders = useReminder(account?.account, devices?.devices, used)
   const [starsOpen, setStarsOpen] = useState(false)
   const [quitting, setQuitting] = useState(false)
   const [pairing, setPairing] = useState(false)
   const [canPair, canQuit] = [useCan('pairing') && !inApp(), useCan('quit')]
   useOwnPicture()
   if (node === null) return null
-  const hint = isWebapp() ? <EvictionHint onBackup={() => setSection('recovery')}><SaveWords /></EvictionHint> : <AutostartOffer />
-  const awaitsReminders = isWebapp() && (account === null || devices === null) // one would replace the hint
-  const accountHint = reminder && <AccountHint reminder={reminder} onOpen={() => setSection(reminder.group)} onLater={remindLater} />
   const pending = devices?.devices.pending
   const needsDevices = pending !== undefined || account?.account.revoked === true
   const unsaved = account !== null && account.account.has_words && !account.account.words_saved
   return (
     <footer className="me">
-      {pending !== undefined && section === null && comparing === null && <DeviceHint pending={pending} onOpen={() => setComparing(pending.move === true ? 'move' : 'add')} />}
-      {reminder?.id === LOST_DEVICE ? accountHint : <NotifyHint><Outdated>{accountHint ?? (!awaitsReminders && hint)}</Outdated></NotifyHint>}
+      <div className="me-hint">
+        <Hint
+          account={account?.account} devices={devices?.devices} reminders={reminders} asking={section === null && comparing === null ? pending : undefined}
+          onCompare={({ move }) => setComparing(move === true ? 'move' : 'add')} onOpen={setSection}
+        />
+      </div>
       <Menu
         side="top"
         align="start"
@@ -66,7 +61,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
             <span className="me-words">
               <span className="me-name"><bdi>{harmlessName(node.name)}</bdi></span>
             </span>
-            {unsaved && putOff.includes('words') && <span className="me-dot" title={t('Write down your 24 words.')} />}
+            {unsaved && reminders.putOff.includes('words') && <span className="me-dot" title={t('Write down your 24 words.')} />}
             <Icon name="menu" />
             <span className="visually-hidden">, {t('your profile and settings')}</span>
           </button>

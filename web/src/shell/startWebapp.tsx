@@ -15,6 +15,7 @@ import { Store } from '../state/store'
 import { reloadPage } from '../ui/reload'
 import { clearAddress, invitationInAddress, setupLinkInAddress } from '../webapp/address'
 import { type Introduction, Invited, NameForm, Visitor, type Wish } from '../webapp/Entrance'
+import { eraseEverything, isErasureRequested } from '../webapp/erase'
 import { InsideApp, isInsideApp } from '../webapp/InsideApp'
 import { findInvitation, type Invitation, namesOnlyServer } from '../webapp/invite'
 import { type NodePort, preload, startNode } from '../webapp/node/bridge'
@@ -88,6 +89,7 @@ class Webapp {
   }
 
   async start(): Promise<void> {
+    if (isErasureRequested()) return eraseEverything()
     onNewAddress(() => this.#followAddress())
     await this.#guideOutOfApp()
     const lack = browserObstacle()

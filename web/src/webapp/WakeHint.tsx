@@ -67,12 +67,21 @@ function Trouble({ state, onDismiss }: { state: WakeState; onDismiss?: () => voi
   )
 }
 
+function Unwoken({ onDismiss }: { onDismiss: () => void }) {
+  return (
+    <section className="list-hint" aria-label={t('Notifications')}>
+      <NobodyWakes />
+      <div className="account-buttons"><Button look="quiet" onClick={onDismiss}>{t('Dismiss')}</Button></div>
+    </section>
+  )
+}
+
 /** Names a failure, which is shown until the user dismisses it, and again the next day. */
 const troubleOf = (state: WakeState | null) => `wake ${state?.kind} ${new Date().toDateString()}`
 
 /**
- * Offers a browser's user notifications once, and then previews. Reports when they fail, and warns once of each chat in which
- * nobody sends them. Otherwise it shows its children.
+ * Reports when a browser's notifications fail, and warns once of each chat in which nobody sends them. Then it offers
+ * notifications once, and previews. Otherwise it shows its children.
  */
 export function WakeHint({ isInChat = false, children }: { isInChat?: boolean; children?: ReactNode }) {
   const [wake, state] = [useWake(), useWakeState()]
@@ -84,15 +93,10 @@ export function WakeHint({ isInChat = false, children }: { isInChat?: boolean; c
   const [isWarned, answerWarning] = useUnanswered(`serverless ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
   const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]
   const unlessIgnored = (offer: ReactNode) => (isInChat ? offer : <SaveWords minMessages={IGNORED_AFTER}>{offer}</SaveWords>)
-  if (canTurnOn && isOffered && isShared) return unlessIgnored(<Offer onAnswer={answerOffer} />)
   if (state?.kind === 'revoked' || state?.kind === 'stopped') return <Trouble state={state} />
   if (state !== null && describeTrouble(state) !== null && isTroubleShown) return <Trouble state={state} onDismiss={dismissTrouble} />
+  if (isUnwoken && isWarned) return <Unwoken onDismiss={answerWarning} />
+  if (canTurnOn && isOffered && isShared) return unlessIgnored(<Offer onAnswer={answerOffer} />)
   if (canPreview && wake !== null && wake.previews === undefined) return unlessIgnored(<PreviewQuestion />)
-  if (!isUnwoken || !isWarned) return children
-  return (
-    <section className="list-hint" aria-label={t('Notifications')}>
-      <NobodyWakes />
-      <div className="account-buttons"><Button look="quiet" onClick={answerWarning}>{t('Dismiss')}</Button></div>
-    </section>
-  )
+  return children
 }

@@ -27,19 +27,23 @@ function ReturningChat({ join }: { join: Join }) {
   )
 }
 
-/** The chats that this new device is still rejoining, and whom each of them is waiting for. */
-export function Returning() {
-  const returning = useStore((state) => state.returning)
+/** The joins of the chats that this new device does not have yet. */
+export function useMissingChats(): Join[] {
   const rooms = useStore((state) => state.rooms)
+  return useStore((state) => state.returning).filter(({ chat }) => chat === undefined || rooms[chat] === undefined)
+}
+
+/** The chats that this new device is still rejoining, and whom each of them is waiting for. The list of chats has its own hint. */
+export function Returning({ isInList = false }: { isInList?: boolean }) {
+  const missing = useMissingChats()
   const unasked = useUnasked()
-  const missing = returning.filter(({ chat }) => chat === undefined || rooms[chat] === undefined)
   if (missing.length === 0) return null
   return (
     <section className="returning-list" aria-label={t('Rejoining your chats')}>
       <h2 className="small-title">{t('Rejoining your chats')}</h2>
-      {unasked && missing.some(needsConsent) && <Question />}
+      {!isInList && unasked && missing.some(needsConsent) && <Question />}
       <ul>{missing.map((join) => <ReturningChat key={join.join} join={join} />)}</ul>
-      <JoinNotice joins={missing} />
+      {!isInList && <JoinNotice joins={missing} />}
     </section>
   )
 }

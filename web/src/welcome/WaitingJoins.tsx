@@ -52,28 +52,38 @@ function WaitingJoin({ join }: { join: Join }) {
   )
 }
 
-/** The chats that this device is waiting to join, and those that it could not join by mail. `beside` is a join that the screen shows already. */
-export function WaitingJoins({ beside }: { beside?: string }) {
+export const isWaiting = (join: Join) => !hasFailed(join) && !isOffered(join)
+
+/** The chats that this device could not join by mail. */
+export function FailedJoins({ joins }: { joins: Join[] }) {
+  return joins.length > 0 && (
+    <section className="returning-list" aria-label={t('Could not join')}>
+      <h2 className="small-title">{t('Could not join')}</h2>
+      <ul>{joins.map((join) => <FailedJoin key={join.join} join={join} />)}</ul>
+    </section>
+  )
+}
+
+/**
+ * The chats that this device is waiting to join, and those that it could not. `beside` is a join that the screen shows already.
+ * The list of chats leaves failures and questions to its hint.
+ */
+export function WaitingJoins({ beside, isInList = false }: { beside?: string; isInList?: boolean }) {
   const joins = useStore((state) => state.joins).filter(({ join }) => join !== beside)
-  const failed = joins.filter(hasFailed)
-  const waiting = joins.filter((join) => !hasFailed(join) && !isOffered(join))
+  const waiting = joins.filter(isWaiting)
   const unasked = useUnasked()
   const followed = useStore((state) => needsConsent(state.join)) // its progress asks already
   const isFollowedNotified = useStore(({ join }) => join !== null && canNotifyOf(join)) // its progress has the notice
+  const asks = unasked && !followed && waiting.some(needsConsent)
   return (
     <>
-      {failed.length > 0 && (
-        <section className="returning-list" aria-label={t('Could not join')}>
-          <h2 className="small-title">{t('Could not join')}</h2>
-          <ul>{failed.map((join) => <FailedJoin key={join.join} join={join} />)}</ul>
-        </section>
-      )}
+      {!isInList && <FailedJoins joins={joins.filter(hasFailed)} />}
       {waiting.length > 0 && (
         <section className="returning-list" aria-label={t('Waiting to join')}>
           <h2 className="small-title">{t('Waiting to join')}</h2>
-          {unasked && !followed && waiting.some(needsConsent) && <Question />}
+          {!isInList && asks && <Question />}
           <ul>{waiting.map((join) => <WaitingJoin key={join.join} join={join} />)}</ul>
-          {!isFollowedNotified && <JoinNotice joins={waiting} />}
+          {!isInList && !isFollowedNotified && <JoinNotice joins={waiting} />}
         </section>
       )}
     </>

@@ -39,8 +39,8 @@ async function startFamily({ browser, nodes, watch }) {
 /** Follows the list's hint to the words, and leaves their dialog open. */
 async function readWords(page) {
   await button(page, 'All chats').click()
-  await button(page.getByRole('region', { name: 'Notifications' }), 'Not now').click()
   await button(page, 'Dismiss').click() // the warning that this browser may delete its data
+  await button(page.getByRole('region', { name: 'Notifications' }), 'Not now').click()
   await button(page, 'Show words').click()
   await button(page.getByRole('dialog'), 'Show words').click()
   await page.locator('.words').waitFor()

@@ -1,5 +1,6 @@
 package org.demes.app;
 
+import android.app.ActivityManager;
 import android.content.Context;
 import android.os.Build;
 import android.os.Handler;
@@ -37,6 +38,11 @@ final class Phone implements Shell.Device {
     static Phone of(Context context) {
         if (only == null) only = new Phone(context.getApplicationContext());
         return only;
+    }
+
+    /** Has Android delete all data of the app, and end it. Any thread may call it. */
+    boolean eraseData() {
+        return context.getSystemService(ActivityManager.class).clearApplicationUserData();
     }
 
     private Phone(Context context) {

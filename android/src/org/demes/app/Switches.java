@@ -24,6 +24,11 @@ final class Switches implements Bridge.Switches {
     }
 
     @Override
+    public boolean eraseData() {
+        return phone.eraseData();
+    }
+
+    @Override
     public void powerChosen() {
         main.post(new Runnable() {
             @Override

@@ -30,6 +30,9 @@ public final class Bridge {
 
         /** Called after the flag STAYS_CONNECTED has changed. */
         void powerChosen();
+
+        /** Has Android delete all data of the app, and end it. Returns false if Android refuses. */
+        boolean eraseData();
     }
 
     /** A file of another app: a new one, or one that the user wants replaced. */
@@ -130,6 +133,9 @@ public final class Bridge {
             case "connected":
                 if (!request.get("on").isEmpty() && flags.set(Flags.Flag.STAYS_CONNECTED, request.has("on"))) switches.powerChosen();
                 return new Line("ok").with("on", flags.has(Flags.Flag.STAYS_CONNECTED));
+            case "erase":
+                if (!switches.eraseData()) throw new IOException("Android has refused to clear the storage");
+                break;
             default:
                 throw new IOException("unknown request");
         }

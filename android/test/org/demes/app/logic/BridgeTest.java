@@ -27,6 +27,7 @@ final class BridgeTest {
     private static final class FakeSwitches implements Bridge.Switches {
         boolean microphone;
         int choices;
+        boolean mayErase;
 
         public void setMicrophone(boolean on) {
             microphone = on;
@@ -34,6 +35,10 @@ final class BridgeTest {
 
         public void powerChosen() {
             choices++;
+        }
+
+        public boolean eraseData() {
+            return mayErase;
         }
     }
 
@@ -43,6 +48,11 @@ final class BridgeTest {
         bridge.connect(asking);
         for (String line : new String[] {"connected", "connected on=1", "connected", "connected on=0", "microphone on=1"}) bridge.heard(asking, line);
         same("[ok on=0, ok on=1, ok on=1, ok on=0, ok] 2 true", answers + " " + switches.choices + " " + switches.microphone);
+        bridge.heard(asking, "erase");
+        same(true, answers.get(5).startsWith("failed"));
+        switches.mayErase = true;
+        bridge.heard(asking, "erase");
+        same("ok", answers.get(6));
         bridge.connect(null);
         same(false, switches.microphone);
     }
