@@ -176,11 +176,7 @@ func (m *Mailbox) initParts() {
 	m.joinBoxes = joinbox.New(m.facts, m.roster, m.peers, m.hosts, m.membership, &k.storedJoinBoxes, &k.Owed, joinbox.Owner{
 		Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce, MayServe: m.mayServe,
 		HandleJoin: m.handleJoin, MayBeBehind: m.mayBeBehind, Welcomed: m.welcomed,
-		Post: func(box demes.Hash, raw []byte, onPosted func()) func() bool {
-			s := &Slip{Relays: m.Plan().Invites.Relays, Secret: box, Raw: raw, IsUrgent: true}
-			m.slips[Responses].Post(s, onPosted)
-			return func() bool { return m.slips[Responses].Has(s) }
-		},
+		Relays: m.Relays, Post: m.postResponse,
 	})
 	m.stragglers = &stragglers{
 		localLog: m.localLog, roster: m.roster, hosts: m.hosts, stored: k, readers: m.readers, joinBoxes: m.joinBoxes, revocations: &m.revocations, slips: &m.slips[Short],

@@ -96,6 +96,20 @@ func (q *SlipQueue) tick(now int64) {
 // Slips returns the queue of a lane.
 func (m *Mailbox) Slips(lane Lane) *SlipQueue { return &m.slips[lane] }
 
+// postResponse queues the response to a join request. One relay is enough for a slip, and a guest may know only the
+// newest. So while older ones are in use, those of the newest box get a slip of their own.
+func (m *Mailbox) postResponse(secret demes.Hash, raw []byte, onPosted func()) (isQueued func() bool) {
+	all, newest := m.Plan().Invites.Relays, m.Relays()
+	slips := []*Slip{{Relays: all, Secret: secret, Raw: raw, IsUrgent: true}}
+	if len(newest) > 0 && len(newest) < len(all) {
+		slips = append(slips, &Slip{Relays: newest, Secret: secret, Raw: raw, IsUrgent: true})
+	}
+	for _, s := range slips {
+		m.slips[Responses].Post(s, onPosted)
+	}
+	return func() bool { return slices.ContainsFunc(slips, m.slips[Responses].Has) }
+}
+
 // slipTo returns a slip for one of the chat's boxes.
 func (m *Mailbox) slipTo(b *box, s *wire.Slip) *Slip {
 	return &Slip{Relays: b.Relays, Spares: m.sparesFor(b), Secret: b.secretIn(weekOf(m.wall())), Raw: m.signSlip(s, m.stored.Number)}

@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"bytes"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -35,12 +36,13 @@ type device struct {
 	offline      atomic.Bool               // it has no network, also after a restart
 	frozenAt     atomic.Pointer[demes.Now] // its clock while it is suspended
 	clock        func() demes.Now
-	skew         atomic.Int64 // how far its date is ahead, in ms
-	relayDelay   atomic.Int64 // of each dial, in ns
-	relayConns   sync.Map     // of net.Conn
-	refusesMail  atomic.Bool  // its user has turned mailboxes off
-	server       node.Server  // nil: it is a member
-	agreesAnyway atomic.Bool  // to public relays, although the group has a server
+	skew         atomic.Int64           // how far its date is ahead, in ms
+	blockedPath  atomic.Pointer[string] // of a relay that it cannot reach
+	relayDelay   atomic.Int64           // of each dial, in ns
+	relayConns   sync.Map               // of net.Conn
+	refusesMail  atomic.Bool            // its user has turned mailboxes off
+	server       node.Server            // nil: it is a member
+	agreesAnyway atomic.Bool            // to public relays, although the group has a server
 	lid          lid
 	traffic      traffic // with relays
 	lost         bool
@@ -224,7 +226,20 @@ func (d *device) dialRelay(ctx context.Context, network, address string) (net.Co
 		return nil, err
 	}
 	d.relayConns.Store(conn, true)
-	return countedConn{conn, &d.traffic}, nil
+	return countedConn{filteredConn{conn, d}, &d.traffic}, nil
+}
+
+// filteredConn fails the requests for its device's blockedPath.
+type filteredConn struct {
+	net.Conn
+	d *device
+}
+
+func (c filteredConn) Write(p []byte) (int, error) {
+	if path := c.d.blockedPath.Load(); path != nil && bytes.Contains(p, []byte(*path)) {
+		return 0, errors.Join(errors.New("the relay is blocked"), c.Close())
+	}
+	return c.Conn.Write(p)
 }
 
 // stop closes the node in an orderly way. A planned kill or a full disk may cut that short.

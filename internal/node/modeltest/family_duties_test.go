@@ -2,6 +2,7 @@ package modeltest
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -74,5 +75,27 @@ func TestAPreparedChatHasThePresentNames(t *testing.T) {
 				f.fatalf("%s does not show %s: %+v", reader.name, names[other], members)
 			}
 		}
+	})
+}
+
+// The chat's server does not answer in time, so the welcome goes to the inherited mailbox. The home chat's relay fails
+// until the server is added, and the only offer names the new mailbox.
+func TestAFirstMessageArrivesAlthoughItsServerIsAddedAfterTheWelcome(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+		c := &conversation{}
+		f.visit(cy, func() {
+			cy.blockedPath.Store(new(strings.TrimPrefix(f.relayOf(cy.device), "wss://"+serverName)))
+			cy.dropConnections()
+			c.chat = f.chatID(cy.Message(ctx, "", []demes.AccountID{di.owner.account}))
+			c.text = f.write(cy.visitor, c.chat, 20)
+			f.pass(45 * time.Second)
+			cy.setOffline(false)
+			f.pass(time.Minute)
+			cy.blockedPath.Store(nil)
+			f.pass(2 * time.Minute)
+		})
+		f.requireInvited(cy, c, false)
+		f.requireVisits(1, f.reaches(&c.text, di))
 	})
 }

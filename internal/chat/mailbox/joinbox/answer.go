@@ -1,6 +1,7 @@
 package joinbox
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -112,11 +113,30 @@ func (b *Boxes) hasFinalResponse(one *Guest, responders []demes.DeviceID) bool {
 	if o == nil || o.Version != one.Letter.GetNumber() {
 		o = b.owed.Put(inventory.Obligation{Key: key, Version: one.Letter.GetNumber(), Ends: timing.Wall(since + session.ServiceTimeout)})
 	}
+	if b.isLeftBehind(o) {
+		return false
+	}
 	if until > o.HeldUntil {
 		o.Hold(until)
 		b.owner.Persist()
 	}
 	return !b.owed.IsDue(o)
+}
+
+// isLeftBehind reports whether this device has posted a welcome before the mailbox moved, for a guest whose offer now
+// names only the new relays. The guest of a link keeps reading the old ones.
+func (b *Boxes) isLeftBehind(welcome *inventory.Obligation) bool {
+	member, relays := b.facts.State().Members[welcome.Reader], b.relaysVersion()
+	isOffered := member != nil && member.IsRequested()
+	return isOffered && len(welcome.Detail) > 0 && !bytes.Equal(welcome.Detail, relays[:])
+}
+
+// recordRelays persists the relays that a posted response was meant for.
+func (b *Boxes) recordRelays(guest demes.DeviceID, relays demes.Hash) {
+	if o := b.owed.Find(inventory.Key{Kind: inventory.Welcome, Reader: guest}); o != nil {
+		o.Detail = relays[:]
+		b.owner.Persist()
+	}
 }
 
 // decide returns the chat's reply to a valid request.
@@ -195,9 +215,14 @@ func (b *Boxes) post(one *Guest, reply *wire.JoinAnswer) (size int) {
 		reply.Cert = me.Cert
 	}
 	raw := one.Seal(b.facts.Config().Key, reply)
-	if raw != nil {
-		one.isPosting = b.owner.Post(one.Box, raw, func() { b.Step(raw, one.Box, timing.Wall(b.facts.Now().Wall)) })
+	if raw == nil {
+		return 0
 	}
+	relays := b.relaysVersion()
+	one.isPosting = b.owner.Post(one.Box, raw, func() {
+		b.recordRelays(one.Device, relays)
+		b.Step(raw, one.Box, timing.Wall(b.facts.Now().Wall))
+	})
 	return len(raw)
 }
 

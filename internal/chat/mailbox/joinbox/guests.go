@@ -2,6 +2,7 @@ package joinbox
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -23,6 +24,7 @@ type guests struct {
 	isRead      bool              // the boxes were read to their end
 	isCurrent   bool              // the stored requests were compared with their welcomes since either changed
 	epoch       uint64            // of that comparison; a later one may have added their devices
+	relays      demes.Hash        // likewise
 	submittedAt membershipVersion // when the requests were last submitted
 }
 
@@ -50,9 +52,16 @@ func (b *Boxes) IsIdle() bool {
 	return b.guests.isRead && b.guests.isCurrent && len(b.guests.open) == 0
 }
 
-// OwesWelcome reports whether a device that is admitted has a request that is still open.
+// relaysVersion identifies the relays of the newest box.
+func (b *Boxes) relaysVersion() demes.Hash {
+	return demes.Sum([]byte(strings.Join(b.owner.Relays(), " ")))
+}
+
+// OwesWelcome reports whether a device that is admitted has a request that is still open, or may be opened again because
+// the mailbox has moved.
 func (b *Boxes) OwesWelcome() bool {
-	return slices.ContainsFunc(b.guests.Open(), func(one *Guest) bool { return b.facts.State().IsMember(one.Device) })
+	hasMoved := len(b.stored.Requests) > 0 && b.guests.relays != b.relaysVersion()
+	return hasMoved || slices.ContainsFunc(b.guests.Open(), func(one *Guest) bool { return b.facts.State().IsMember(one.Device) })
 }
 
 // Pause stops answering until the next Answer, which submits all requests anew.
@@ -69,8 +78,9 @@ func (b *Boxes) Answer() {
 	if !g.isRead || !b.facts.IsDurable() {
 		return
 	}
-	if epoch := b.facts.State().Epoch; !g.isCurrent || epoch != g.epoch {
-		g.isCurrent, g.epoch = true, epoch
+	epoch, relays := b.facts.State().Epoch, b.relaysVersion()
+	if !g.isCurrent || epoch != g.epoch || relays != g.relays {
+		g.isCurrent, g.epoch, g.relays = true, epoch, relays
 		b.reopenRequests()
 	}
 	hasChanged := version != g.submittedAt

@@ -60,6 +60,7 @@ type Owner struct {
 	HasArrived  func(demes.DeviceID) bool // whether a member has been heard of since it was added
 	MayServe    func(demes.DeviceID) bool // whether answers may be repeated for a device
 	MayBeBehind func() bool               // whether this device may lack entries that have added a guest
+	Relays      func() []string           // of the newest box
 
 	// HandleJoin returns the chat's reply to a request.
 	HandleJoin func(demes.DeviceID, *wire.JoinAsk) *wire.JoinAnswer

@@ -17,7 +17,7 @@ const hour = 3_600_000
 func boxesOf(s *ledgertest.Script, member *ledgertest.Author) (*sessiontest.Device, *Boxes) {
 	d := sessiontest.As(s, member)
 	members := membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, d.NewOutbox(), d.Keys())
-	b := New(d.Facts, d.Roster, d.Peers, d.Hosts, members, &Stored{}, &inventory.Table{}, Owner{Persist: func() {}, Replan: func() {}, Announce: func() {}, HasArrived: func(demes.DeviceID) bool { return true }})
+	b := New(d.Facts, d.Roster, d.Peers, d.Hosts, members, &Stored{}, &inventory.Table{}, Owner{Persist: func() {}, Replan: func() {}, Relays: func() []string { return nil }, Announce: func() {}, HasArrived: func(demes.DeviceID) bool { return true }})
 	b.Update(0)
 	return d, b
 }
