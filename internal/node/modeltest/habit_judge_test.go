@@ -224,7 +224,8 @@ func (w *habitWorld) cancelledAt(join *change) time.Time {
 		return time.Time{}
 	}
 	for _, c := range w.changes {
-		if !c.isJoin && c.settledAt.After(join.askedAt) {
+		isLater := c.settledAt.After(join.askedAt) && !slices.Contains(join.follows, c) // the remover may learn it last
+		if !c.isJoin && isLater {
 			return c.settledAt
 		}
 	}

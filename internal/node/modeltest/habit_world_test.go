@@ -43,6 +43,8 @@ type resident struct {
 	joinedAt  time.Time // when it first showed the chat
 	visits    []pastVisit
 	readAt    map[*text]time.Time
+	// linkFollows has the changes that it showed as settled when it made its last link.
+	linkFollows []*change
 }
 
 type pastVisit struct {
@@ -66,6 +68,7 @@ type change struct {
 	by, of             *resident
 	isJoin             bool
 	askedAt, settledAt time.Time // as the device of by shows it
+	follows            []*change // of a join: what had settled on the inviter's device before the link
 }
 
 var residentNames = strings.Fields("Ben Ana Cy Di Ed Flo Gus Hal Ida Jo Kim Lu Max Nia Oz Pia")
@@ -226,6 +229,8 @@ func (w *habitWorld) visitAndWrite(r *resident, count, size int) {
 
 // makeLink returns an invite link of a running device, or "" if it refuses.
 func (w *habitWorld) makeLink(r *resident) string {
+	v := r.view()
+	r.linkFollows = slices.DeleteFunc(slices.Clone(w.changes), func(c *change) bool { return lists(v, c.of.owner) != c.isJoin })
 	link, _, err := r.Invite(ctx, w.chat, 1, 0)
 	w.accepts(r, "makes a link", err)
 	return link
@@ -237,7 +242,7 @@ func (w *habitWorld) askToJoin(inviter *resident, link string, h habit) *residen
 	w.tracef("%s (%s) asks to join", guest.name, h)
 	_, err := guest.Join(ctx, link, "", "")
 	w.must(err)
-	w.changes = append(w.changes, &change{by: inviter, of: guest, isJoin: true, askedAt: time.Now()})
+	w.changes = append(w.changes, &change{by: inviter, of: guest, isJoin: true, askedAt: time.Now(), follows: inviter.linkFollows})
 	w.pass(readTime)
 	return guest
 }
