@@ -140,6 +140,7 @@ func (d *chatPrefs) loadUnread(c *chat.Chat, v *demes.ChatView) error {
 // scanUnread extends the set of unread messages up to a position, or until it is full.
 func (d *chatPrefs) scanUnread(c *chat.Chat, position uint64) error {
 	u := &d.unread
+	isStored := c.Facts().Log().Safe().Index >= c.Facts().State().Head.Index
 	for u.at < position && len(u.ids) < maxUnread {
 		after, before, end := u.at, uint64(0), position
 		if after == 0 { // 0 alone would select the newest messages
@@ -150,13 +151,17 @@ func (d *chatPrefs) scanUnread(c *chat.Chat, position uint64) error {
 		if err != nil {
 			return err
 		}
-		u.at = end
 		for _, e := range entries {
 			d.addUnread(c, e)
+			u.at = e.Position
 		}
-		if n := len(entries); n == maxUnread {
-			u.at = entries[n-1].Position
+		if len(entries) == maxUnread {
+			continue
 		}
+		if !isStored { // the rest waits for the disk, and is no gap
+			return nil
+		}
+		u.at = end
 	}
 	return nil
 }
