@@ -22,7 +22,7 @@ const (
 	StatusNoKeys          StatusCause = "no_keys"          // new keys need voters who are missing
 	StatusInvited         StatusCause = "invited"          // messages wait for people whose invitations are mailed
 	StatusAwaitsMember    StatusCause = "awaits_member"    // see ChatView.AwaitsMember
-	StatusPosting         StatusCause = "posting"          // the mailbox lacks a message or file
+	StatusPosting         StatusCause = "posting"          // the mailbox lacks a message or file, or no connected device has taken a message
 	StatusPartlyPosted    StatusCause = "partly_posted"    // see ChatView.Unposted
 	StatusOverdue         StatusCause = "overdue"          // see ChatView.OffersContinue
 	StatusIncompatible    StatusCause = "incompatible"     // another device has an incompatible release

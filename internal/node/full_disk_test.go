@@ -26,7 +26,7 @@ func TestAHostHandsOverToADeviceThatConnectedWhileItsDiskWasFull(t *testing.T) {
 		w.host(id, host)
 		time.Sleep(10 * time.Second)
 
-		host.store.Fail(demes.Problem(demes.CodeStorageFull, "The disk is full", "Free some space."))
+		host.store.Fail(errDiskFull)
 		if host.MarkRead(t.Context(), id, 1) == nil {
 			t.Fatal("the scene needs a write that fails")
 		}
@@ -43,5 +43,28 @@ func TestAHostHandsOverToADeviceThatConnectedWhileItsDiskWasFull(t *testing.T) {
 		if next, _ := w.host(id, all...); next != other {
 			t.Error("the host has not changed")
 		}
+	})
+}
+
+var errDiskFull = demes.Problem(demes.CodeStorageFull, "The disk is full", "Free some space.")
+
+func TestAMessageThatAFullKeeperDoesNotTakeShowsAsUnsent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		id, all := w.group("Alice", "Bob")
+		host, others := w.host(id, all...)
+		link, _, err := host.InviteKeeper(t.Context(), id)
+		host.ok(err)
+		box := w.add("Box", func(c *node.Config) { c.Keeper = true })
+		box.join(link, "")
+		time.Sleep(time.Minute)
+		others[0].close()
+		box.store.Fail(errDiskFull)
+		host.say(id, "quack")
+		time.Sleep(time.Second)
+		host.say(id, "honk")
+		w.until("the author is told to stay", func() bool { return host.chat(id).StatusCause() == demes.StatusPosting })
+		box.store.Fail(nil)
+		w.until("the author may go", func() bool { return host.chat(id).StatusCause() == demes.StatusStored })
 	})
 }

@@ -26,6 +26,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -196,7 +197,7 @@ func (c *Client) do(ctx context.Context, method, path string, header http.Header
 	request.Header = c.authorize(header)
 	response, err := c.http().Do(request)
 	if err != nil {
-		return nil, c.transportError(err)
+		return nil, c.requestError(method, err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	raw, err := io.ReadAll(io.LimitReader(response.Body, maxResponse+1))
@@ -238,6 +239,16 @@ func (c *Client) transportError(err error) error {
 			Detail: "DeMes may have done what you asked. Check before you try again."}
 	}
 	return c.unreachableError(err)
+}
+
+// requestError is transportError for a request that may change something, and may have reached the node.
+func (c *Client) requestError(method string, err error) error {
+	isCutOff := errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)
+	if isCutOff && method != http.MethodGet {
+		return &demes.Error{Code: demes.CodeUnreachable, Title: "The node stopped before it answered", Cause: err,
+			Detail: "DeMes may have done what you asked. Check before you try again."}
+	}
+	return c.transportError(err)
 }
 
 // unreachableError returns the error for a node that does not respond: c.Gone if it is set.

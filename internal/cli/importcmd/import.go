@@ -160,8 +160,7 @@ func warnOfSize(t *task.Task, found demes.ImportView) {
 // warnOfTimer says when an import that is shared now disappears.
 func warnOfTimer(t *task.Task, v demes.ImportView) {
 	if seconds := t.Chat.Settings.DisappearAfterS; seconds > 0 {
-		at := time.Now().Add(time.Duration(seconds) * time.Second)
-		t.Warn(fmt.Sprintf("Shared now, all %d imported messages disappear for the others at about %s", task.WholeOf(v).Messages, wording.Minute(at)),
+		t.Warn(fmt.Sprintf("Shared now, all %d imported messages disappear for each of the others, %s after they arrive", task.WholeOf(v).Messages, cmdline.SpanText(time.Duration(seconds)*time.Second)),
 			"You keep yours. For a past that stays for all, turn off the timer before you share: demes chat settings --disappear off")
 	}
 }

@@ -211,8 +211,18 @@ again. For a join that has failed, this dismisses the notice.`,
 		case 0:
 			return demes.Problem(demes.CodeUnknownJoin, "No waiting join has this id", "It may have ended. See the ids with: demes chat joins.")
 		case 1:
-			return t.Node.Call(ctx, "DELETE", client.Path("joins", fitting[0].Join), nil, nil)
+			return cancelJoin(ctx, t, fitting[0])
 		}
 		return demes.Problem(demes.CodeBadInput, "Several joins have an id that starts like this", "Give more of the id. None was cancelled.")
 	})
+}
+
+func cancelJoin(ctx context.Context, t *task.Task, join demes.JoinView) error {
+	if err := t.Node.Call(ctx, "DELETE", client.Path("joins", join.Join), nil, nil); err != nil {
+		return err
+	}
+	if join.Mailbox && join.State != demes.JoinFailed {
+		t.Warn("Keep DeMes running for a minute", "It has to withdraw your request from the mailbox. Otherwise the members may still let you in.")
+	}
+	return nil
 }

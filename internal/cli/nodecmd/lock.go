@@ -9,7 +9,9 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
 )
 
 // Lock makes "demes node lock".
@@ -126,5 +128,16 @@ func Stop(p *task.Program) *cobra.Command {
 		Use:   "stop",
 		Short: "Stop your node",
 		Long:  "Stop your node, and wait until it has ended. It first hands over the chats that\nit hosts.",
-	}, func(ctx context.Context, t *task.Task) error { return p.Stop(ctx, t.Node) })
+	}, func(ctx context.Context, t *task.Task) error {
+		list, _ := client.Get[task.ChatList](ctx, t.Node, "/chats") // a locked node lists none
+		if err := p.Stop(ctx, t.Node); err != nil {
+			return err
+		}
+		for _, chat := range list.Chats {
+			if wording.HasUnsent(chat) {
+				t.Warn("Not everything was sent in "+console.InQuotes(chat.Title), "It is saved, and goes out when DeMes runs here again.")
+			}
+		}
+		return nil
+	})
 }

@@ -125,14 +125,16 @@ func checkBehind(chat demes.ChatView) []check {
 	return []check{{Name: "behind", Detail: console.InQuotes(chat.Title) + ": " + sign, Advice: advice}}
 }
 
-// checkUnsent returns a problem if something has yet to leave this device, in a chat with a mailbox.
+// checkUnsent returns a problem if something has yet to leave this device.
 func checkUnsent(ctx context.Context, node *client.Client, chat demes.ChatView, settings demes.NetworkSettings) []check {
-	if !chat.Mailbox || !wording.HasUnsent(chat) {
+	if !wording.HasUnsent(chat) {
 		return nil
 	}
 	page, _ := client.Get[demes.PageView](ctx, node, client.Path("chats", chat.ID, "messages")) // only for the progress of files
 	advice := "To see whether the mailbox works: demes chat mailbox -c " + wording.Short(chat.ID)
-	if !task.MayUseMailbox(settings, chat) {
+	if !chat.Mailbox {
+		advice = "DeMes has to be running here until another device has it."
+	} else if !task.MayUseMailbox(settings, chat) {
 		advice = wording.ConsentAdvice
 	}
 	return []check{{Name: "unsent", Detail: console.InQuotes(chat.Title) + ": " + wording.Status(chat, page.Messages...), Advice: advice}}

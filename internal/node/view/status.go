@@ -60,6 +60,7 @@ func (s situation) rules() []statusRule {
 		{awaitsVoters && voterLacksUpdate || isStranded && lacksUpdate, demes.StatusIncompatible, none, isStranded},
 		{s.isSomebodyCutOff(), demes.StatusUnreachable, delivery, isStranded},
 		{isStranded && !s.Notes, demes.StatusUnsent, delivery, false},
+		{s.isOverdue && !s.Notes, demes.StatusPosting, none, false},
 		{s.Mailbox && !usesMail && isUnasked, demes.StatusConsent, delivery, false},
 		{s.files[demes.WaitsForLater], demes.StatusFilesLater, none, false},
 		{s.files[demes.WaitsForTomorrow], demes.StatusFilesTomorrow, none, false},

@@ -12,9 +12,13 @@ import (
 // maxTracked bounds the events of this device that are read for a status.
 const maxTracked = 64
 
+// confirmationTimeout is how long a connected device may take to confirm a message before the status says so, in ms.
+const confirmationTimeout = 5_000
+
 // backlog says where this device's undelivered messages are. Events leave in order, so the newest stands for all.
 type backlog struct {
 	isUnsent    bool
+	isOverdue   bool // it has been unsent for confirmationTimeout
 	isExpiring  bool // its timer runs
 	isMailed    bool
 	isAtKeeper  bool
@@ -80,6 +84,7 @@ func (f *Feed) readBacklog(c *chat.Chat, v *demes.ChatView) backlog {
 		if !b.addMessage(c, v, newest) {
 			o.messages = nil
 		}
+		b.isOverdue = b.isUnsent && f.hasTimedOut(newest)
 		break
 	}
 	b.isUnsent = b.isUnsent || c.Mailbox().HasUnsignedChange()
@@ -89,6 +94,15 @@ func (f *Feed) readBacklog(c *chat.Chat, v *demes.ChatView) backlog {
 	})
 	b.addFiles(f.owedFiles(c), false)
 	return b
+}
+
+// hasTimedOut reports whether a message is older than confirmationTimeout. If not, it schedules an update for then.
+func (f *Feed) hasTimedOut(m demes.MessageView) bool {
+	left := m.SentAt.UnixMilli() + confirmationTimeout - f.cfg.Now().Wall
+	if left > 0 {
+		f.scheduleUpdateAfter(left)
+	}
+	return left <= 0
 }
 
 // owedFiles describes the files that this device still holds of its own deleted messages.

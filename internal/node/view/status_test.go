@@ -40,6 +40,7 @@ func TestAChatHasOneStatus(t *testing.T) {
 		"friends are offline":      {"", []fact{missing}},
 		"written alone":            {"unsent delivery", []fact{unsent, missing}},
 		"written in company":       {"", []fact{unsent, online}},
+		"but nobody takes it":      {"posting", []fact{unsent, online, func(s *situation) { s.isOverdue = true }}},
 		"a note":                   {"", []fact{unsent, func(s *situation) { s.Notes = true }}},
 		"after leaving":            {"", []fact{unsent, func(s *situation) { s.Phase = demes.PhaseLeft }}},
 		"no consent yet":           {"consent delivery", []fact{mailbox}},
