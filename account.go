@@ -66,23 +66,29 @@ type DevicesView struct {
 	Unmailed  int        `json:"unmailed,omitempty" doc:"The number of chats with a mailbox in which no relay has a revocation yet that the members may lack. Do not say that DeMes can be closed."`
 	// Move is set from when the user has confirmed the new device of a move.
 	Move *MoveView `json:"move,omitempty"`
+	// IncomingMove is the same on the new device.
+	IncomingMove *MoveView `json:"incoming_move,omitempty" doc:"The move to this device, from when the old one has connected until it is revoked."`
 }
 
-// MoveView says how far the move from this device to a new one is.
+// MoveView says how far the move from an old device to a new one is.
 type MoveView struct {
-	Device    string     `json:"device" doc:"The new one."`
-	Linked    bool       `json:"linked,omitempty" doc:"The two are connected, which every step needs."`
-	HasWords  bool       `json:"has_words,omitempty" doc:"The new one has the 24 words, so the move can be finished."`
-	Waits     []MoveWait `json:"waits,omitempty"`
-	Finishing bool       `json:"finishing,omitempty" doc:"The user has asked for the revocation of this device."`
-	Done      bool       `json:"done,omitempty" doc:"The new device has revoked this one."`
+	Device       string     `json:"device" doc:"The new one."`
+	Linked       bool       `json:"linked,omitempty" doc:"The two are connected, which every step needs."`
+	HasWords     bool       `json:"has_words,omitempty" doc:"The new one has the 24 words, so the move can be finished."`
+	Waits        []MoveWait `json:"waits,omitempty"`
+	OpenLinks    []string   `json:"open_links,omitempty" doc:"Only on the old one: the titles of the chats for which it has made invite links. These stop working."`
+	Disappearing []string   `json:"disappearing,omitempty" doc:"Only on the old one: the titles of the chats that the user is no longer in, and that have disappearing messages. These do not move."`
+	Finishing    bool       `json:"finishing,omitempty" doc:"The user has asked for the revocation of this device."`
+	Done         bool       `json:"done,omitempty" doc:"The new device has revoked this one."`
 }
 
 // MoveWait is a chat that has not moved yet.
 type MoveWait struct {
-	Chat  string        `json:"chat"`
-	Title string        `json:"title"`
-	For   MoveWaitCause `json:"for" enum:"history,unsent,vote"`
+	Chat   string        `json:"chat"`
+	Title  string        `json:"title"`
+	For    MoveWaitCause `json:"for" enum:"space,history,files,unsent,vote,members"`
+	Files  int           `json:"files,omitempty" doc:"How many the new device has yet to fetch."`
+	People []string      `json:"people,omitempty" doc:"With members: some of the names. One of them has to open DeMes."`
 }
 
 // MoveWaitCause says what a chat waits for in a move.
@@ -90,7 +96,10 @@ type MoveWaitCause string
 
 // The causes.
 const (
+	MoveWaitsForSpace   MoveWaitCause = "space"   // the new device's disk is full
 	MoveWaitsForHistory MoveWaitCause = "history" // the new device is not in the chat, or lacks messages
+	MoveWaitsForFiles   MoveWaitCause = "files"   // the new device lacks files that the old one holds
+	MoveWaitsForMembers MoveWaitCause = "members" // no other person, server or mailbox knows of the new device and its vote
 	MoveWaitsForUnsent  MoveWaitCause = "unsent"  // a message or file is only on the old device
 	MoveWaitsForVote    MoveWaitCause = "vote"    // the old device has the only vote
 )

@@ -23,7 +23,7 @@ func TestMessagesAndFilesComeBackFromABackup(t *testing.T) {
 	h.wants(exitOK, "", "", "new", "Ducks")
 	h.wants(exitOK, "", "", "send", "mallard")
 	h.wants(exitOK, "", "", "send", "--file", recipe)
-	h.wants(exitOK, "Only this device has it", "", "chat", "import", recipe)
+	h.wants(exitOK, "Only you have it", "", "chat", "import", recipe)
 	h.wants(exitOK, "none yet", "", "account", "backup")
 	h.wants(exitError, "too short", "x\n", "account", "backup", "save", file, "-")
 	h.wants(exitOK, "1 chat, 2 messages, 2 files", "of the file\n", "account", "backup", "save", file, "-")

@@ -19,7 +19,7 @@ func TestAChatIsImportedFromTheShell(t *testing.T) {
 		s.wantShown("chat import chat.txt", "dmy (2023-04-03 to", "--dates", "exit 1")
 		s.wantShown("chat import chat.txt --dry-run", "with --dates mdy", "Mum (1)")
 		s.wantShown("chat import chat.txt --dates mdy --as Gran=Bo", "no such name", "exit 1")
-		s.wantShown("chat import chat.txt --dates mdy --as Mum=Bo", "2023-03-04", "Only this device has it")
+		s.wantShown("chat import chat.txt --dates mdy --as Mum=Bo", "2023-03-04", "Only you have it")
 		s.wantShown("chat import chat.txt --dates mdy", "Nothing was added")
 		s.wantShown("chat imports show", "have not signed it", "Mum: quack \ufffd[2J\n        | 1  Bo: forged")
 		s.wantShown("search quack --from Mum --before 2024-01-01", "imported ", "Mum: quack")

@@ -100,6 +100,9 @@ func (s *services) blobs() *blob.Store {
 
 // beginBackup takes a consistent snapshot of a chat for a backup. It returns nil if the chat was deleted.
 func (cs *chats) beginBackup(ctx context.Context, id demes.ChatID) (*backup.Chat, error) {
+	if cs.drive != nil {
+		cs.drive.SaveState() // the backup reads it from the store
+	}
 	cs.entering.Lock()
 	defer cs.entering.Unlock()
 	r := cs.runner(id)

@@ -17,7 +17,7 @@ const MaxChats = profile.MaxChats
 
 // chats is the set of a profile's chats, each with its runner (event loop).
 type chats struct {
-	entering sync.Mutex // serializes entering and deleting chats
+	entering slowLock   // serializes entering and deleting chats
 	notesMu  sync.Mutex // serializes finding or creating the notes-to-self chat
 	*services
 

@@ -32,6 +32,7 @@ func (n *Node) Close(ctx context.Context) error {
 	n.StopSchedule()
 	n.power.close()
 	n.announcer.close()
+	n.mover.Close()
 	n.serverRequests.Close()
 	n.deviceUpdates.Close()
 	n.linker.Close()

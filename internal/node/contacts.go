@@ -117,9 +117,10 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 
 // borrowedOf returns the contacts that a chat must not dial.
 func borrowedOf(c *chat.Chat, contacts map[demes.DeviceID][]string) map[demes.DeviceID]bool {
-	borrowed := map[demes.DeviceID]bool{}
+	borrowed, state := map[demes.DeviceID]bool{}, c.Facts().State()
 	for d := range contacts {
-		if !c.Roster().MayDial(d) {
+		hasNoRoute := state.IsMailOnly(d) || state.IsMailOnly(c.Facts().Self())
+		if hasNoRoute || !c.Roster().MayDial(d) {
 			borrowed[d] = true
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
@@ -19,8 +20,14 @@ import (
 // both show a code.
 func (w *world) enrol(of *party, name string) *party {
 	w.t.Helper()
+	return w.enrolBy(of.AddDevice, of, name)
+}
+
+// enrolBy adds a device by the link that makeLink returns.
+func (w *world) enrolBy(makeLink func(context.Context) (string, time.Time, error), of *party, name string) *party {
+	w.t.Helper()
 	ctx := context.Background()
-	link, _, err := of.AddDevice(ctx)
+	link, _, err := makeLink(ctx)
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -50,6 +50,7 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 	v.CanMail, v.LinkUntil = n.linker.CanMail(), n.linker.LastingUntil()
 	v.ConfirmedCode = n.linker.ConfirmedCode()
 	v.Unmailed = n.countUnmailedRevocations(ctx)
+	v.IncomingMove = n.mover.IncomingView()
 	v.Move, err = n.mover.View(ctx)
 	if err != nil {
 		return demes.DevicesView{}, err

@@ -96,8 +96,8 @@ func replicationInfo(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
 // driveStore persists the drive's knowledge of which files other devices hold. It implements replicate.Store.
 type driveStore struct{ Store }
 
-// valueFileState holds that knowledge, which quickly becomes stale.
-var valueFileState = storekey.NewPerChat("files of others:", storekey.NotInBackup)
+// valueFileState holds that knowledge. Without it, a restored device would show its sent files as undelivered.
+var valueFileState = storekey.NewPerChat("files of others:", storekey.InBackup)
 
 // LoadFileState loads the encoded record of which devices hold which of a chat's files.
 func (m driveStore) LoadFileState(chat demes.ChatID) ([]byte, error) {
@@ -133,7 +133,7 @@ func openDrive(cs *chats, exports *export.Exports, files *blob.Store, maxBytes i
 	if maxBytes > 0 {
 		limits.Total, limits.Strict, limits.MinFree = maxBytes, true, maxBytes/8
 	}
-	return replicate.New(replicate.Config{Blobs: files, Network: driveNetwork{cs}, Store: driveStore{cs.store}, Self: cs.me.Device, Log: cs.log, Limits: limits, HomeChats: cs.homeChats, Indirect: cs.indirectMembers, Changed: cs.fileChanged, Confirm: exports.Confirm, ServeTrace: cs.serveTrace})
+	return replicate.New(replicate.Config{Blobs: files, Network: driveNetwork{cs}, Store: driveStore{cs.store}, Self: cs.me.Device, Log: cs.log, Limits: limits, HomeChats: cs.homeChats, Indirect: cs.indirectMembers, Changed: cs.fileChanged, Confirm: exports.Confirm, ServeTrace: cs.serveTrace, Mover: cs.mover})
 }
 
 // fileChanged republishes a message to the UI after the replication status of its file has changed. It does not

@@ -23,7 +23,7 @@ func (cs *chats) ClearHistory(ctx context.Context, id demes.ChatID) error {
 	if _, err := cs.find(id); err != nil {
 		return err
 	}
-	if err := cs.imports.ForgetImports(id); err != nil { // first, because a restart resumes only the rest
+	if err := cs.imports.ClearImports(id); err != nil { // first, because a restart resumes only the rest
 		return err
 	}
 	step := func(c *chat.Chat, now demes.Now) error { return c.At(now).Contents().Clear() }

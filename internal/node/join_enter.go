@@ -150,3 +150,6 @@ func (e *joinChats) Enter(ctx context.Context, id demes.ChatID, from demes.Devic
 
 // IsDialled reports whether one of the user's chats connects to a device.
 func (e *joinChats) IsDialled(device demes.DeviceID) bool { return e.links.IsDialled(device) }
+
+// IsConnected reports whether a device has a link to this one.
+func (e *joinChats) IsConnected(device demes.DeviceID) bool { return e.links.IsUp(device) }

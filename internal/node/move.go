@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -14,7 +15,8 @@ var errServerCannotMove = demes.Problem(demes.CodeNotAllowed, "A server cannot m
 
 func (n *Node) openMover() {
 	n.mover = move.Open(move.Config{
-		Values: n.store, Me: n.me, Node: movingNode{n}, Log: n.log, OnChanged: func() { n.hub.Publish(demes.LiveEvent{Type: eventAccount}) },
+		Values: n.store, Me: n.me, Node: movingNode{n}, Chats: movingChats{n}, Log: n.log, OnChanged: func() { n.hub.Publish(demes.LiveEvent{Type: eventAccount}) },
+		OnActive: n.refreshAllChats,
 	})
 }
 
@@ -74,6 +76,10 @@ func (n movingNode) IsRevoked(d demes.DeviceID) bool { return n.revocations.Has(
 func (n movingNode) IsUp(d demes.DeviceID) bool      { return n.links.IsUp(d) }
 func (n movingNode) StoresAccountFile() bool         { return n.accountFile.IsAgreed() }
 func (n movingNode) AdoptAccountFile() error         { return n.accountFile.AdoptConsent() }
+
+func (n movingNode) LinkedOwnDevices() []demes.DeviceID {
+	return slices.DeleteFunc(n.onlineDevicesOf(n.me.Account), n.IsRevoked)
+}
 
 func (n movingNode) Send(to demes.DeviceID, news *wire.AccountNews) {
 	n.sendLossy(to, wire.Marshal(&wire.Frame{News: news}))

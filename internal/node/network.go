@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/links"
+	"github.com/demes-chat/demes/internal/node/move"
 	"github.com/demes-chat/demes/internal/node/multihop"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -44,7 +45,7 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 		h.chats.log.Debug("a frame cannot be read", "from", from.Short(), "bytes", len(raw), "err", err)
 		return
 	}
-	if news := f.GetNews(); news.GetMoveAsk() != nil || news.GetMoveAnswer() != nil {
+	if news := f.GetNews(); move.IsForMover(news) {
 		if h.chats.mover.Step(from, news) {
 			h.chats.rounds.request()
 		}

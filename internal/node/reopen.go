@@ -90,7 +90,12 @@ func (o *reopener) reopen(old *runner) error {
 	if cs.runner(old.id) != old || old.feed.Hidden() {
 		return nil
 	}
-	saved, err := cs.store.Load(old.id)
+	return cs.openStored(old.id)
+}
+
+// openStored starts a chat from the store, in place of its runner if it has one. cs.entering must be held.
+func (cs *chats) openStored(id demes.ChatID) error {
+	saved, err := cs.store.Load(id)
 	if err != nil {
 		return err
 	}
@@ -98,8 +103,11 @@ func (o *reopener) reopen(old *runner) error {
 	if err != nil {
 		return err
 	}
-	defer cs.hold(old.id)()
-	old.halt()
+	old := cs.runner(id)
+	defer cs.hold(id)()
+	if old != nil {
+		old.halt()
+	}
 	cs.add(r)
 	r.start()
 	cs.hub.Publish(demes.LiveEvent{Type: eventReset})

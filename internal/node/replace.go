@@ -67,3 +67,9 @@ func (cs *chats) hold(id demes.ChatID) (release func()) {
 		close(over)
 	}
 }
+
+// slowLock is a mutex whose holder may wait for the network. Unlike with a sync.Mutex, virtual time passes meanwhile.
+type slowLock chan struct{}
+
+func (l slowLock) Lock()   { l <- struct{}{} }
+func (l slowLock) Unlock() { <-l }

@@ -57,6 +57,7 @@ func newNode(cfg Config) *Node {
 	s.traceLimiter = journey.NewLimiter(s.clock)
 	s.power.state = demes.Power{Mode: demes.PowerAwake, Phone: cfg.Phone, Battery: cfg.OnBattery != nil && cfg.OnBattery()}
 	all := &chats{services: s, all: map[demes.ChatID]*runner{}, held: map[demes.ChatID]chan struct{}{}, remnants: map[demes.ChatID]bool{}}
+	all.entering = make(slowLock, 1)
 	return &Node{cfg: cfg, services: s, chats: all, announcer: newAnnouncer(all)}
 }
 
@@ -209,7 +210,7 @@ func (n *Node) openComponents() (err error) {
 	n.feeds, err = view.Open(view.Config{
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
 		Invited: n.offers.Of, Offers: n.offerProgress, ServerRequest: n.serverRequests.View,
-		IsKnown: n.sharesAcceptedChat, IsUp: n.links.IsUp, Path: n.relayOf, IsUnreachable: n.isUnreachable,
+		IsKnown: n.sharesAcceptedChat, IsUp: n.links.IsUp, Path: n.relayOf, IsUnreachable: n.isUnreachable, IsMoving: n.mover.IsActive,
 		MailSettings: func() demes.NetworkSettings { return n.mail.FillSettings(demes.NetworkSettings{}) },
 		StayAwake:    n.cfg.StayAwake, WakeChats: n.wakeAll, PersistsCodes: n.cfg.Gradual != nil, Now: n.now, Log: n.log,
 	})

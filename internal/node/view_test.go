@@ -44,6 +44,7 @@ func newFeedReader(t *testing.T, title string) *feedReader {
 		ServerRequest: func(demes.ChatID) *demes.ServerRequestView { return nil },
 		Hub:           live.NewHub(), Invited: func(demes.ChatID) []demes.PersonView { return r.invited },
 		MailSettings: func() demes.NetworkSettings { return demes.NetworkSettings{} },
+		IsMoving:     func() bool { return false },
 		Offers:       func(demes.ChatID) view.Offers { return view.Offers{} },
 		Now:          func() demes.Now { return r.now }, Log: slog.New(slog.DiscardHandler),
 	}

@@ -17,10 +17,9 @@ type membersOnly struct{ *p2p.Transport }
 
 var errJoinsByMail = errors.New("the browser app joins only by mail")
 
-// Join lets only a request to a server pass.
+// Join refuses what needs a connection to a stranger.
 func (t membersOnly) Join(ctx context.Context, to wire.Target, raw []byte) ([]byte, demes.DeviceID, error) {
-	ask := &wire.JoinAsk{}
-	if wire.Unmarshal(raw, ask) != nil || ask.GetServe() == nil && ask.GetAccountFile() == nil {
+	if !wire.BrowserMayAsk(to, raw) {
 		return nil, demes.DeviceID{}, errJoinsByMail
 	}
 	return t.Transport.Join(ctx, to, raw)

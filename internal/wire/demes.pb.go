@@ -84,7 +84,7 @@ func (x HostRecord_Cause) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HostRecord_Cause.Descriptor instead.
 func (HostRecord_Cause) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{12, 0}
+	return file_demes_proto_rawDescGZIP(), []int{16, 0}
 }
 
 type CallStep_Kind int32
@@ -133,7 +133,7 @@ func (x CallStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallStep_Kind.Descriptor instead.
 func (CallStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44, 0}
+	return file_demes_proto_rawDescGZIP(), []int{48, 0}
 }
 
 type ServerOffer_Room int32
@@ -182,7 +182,7 @@ func (x ServerOffer_Room) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ServerOffer_Room.Descriptor instead.
 func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75, 0}
+	return file_demes_proto_rawDescGZIP(), []int{79, 0}
 }
 
 type PushResult_Outcome int32
@@ -231,7 +231,7 @@ func (x PushResult_Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PushResult_Outcome.Descriptor instead.
 func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76, 0}
+	return file_demes_proto_rawDescGZIP(), []int{80, 0}
 }
 
 type CallPresence_Role int32
@@ -283,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83, 0}
+	return file_demes_proto_rawDescGZIP(), []int{87, 0}
 }
 
 type CallPresence_Picture int32
@@ -332,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83, 1}
+	return file_demes_proto_rawDescGZIP(), []int{87, 1}
 }
 
 type CallPresence_Pairing int32
@@ -381,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83, 2}
+	return file_demes_proto_rawDescGZIP(), []int{87, 2}
 }
 
 type Cells_Column int32
@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125, 0}
+	return file_demes_proto_rawDescGZIP(), []int{129, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144, 0}
+	return file_demes_proto_rawDescGZIP(), []int{148, 0}
 }
 
 type VoterState_Role int32
@@ -540,7 +540,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149, 0}
+	return file_demes_proto_rawDescGZIP(), []int{153, 0}
 }
 
 type JoinAnswer_State int32
@@ -598,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167, 0}
+	return file_demes_proto_rawDescGZIP(), []int{171, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -648,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171, 0}
+	return file_demes_proto_rawDescGZIP(), []int{175, 0}
 }
 
 type Sleep_Minder int32
@@ -697,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172, 0}
+	return file_demes_proto_rawDescGZIP(), []int{176, 0}
 }
 
 // Why there are no notes, or not all.
@@ -762,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183, 0}
+	return file_demes_proto_rawDescGZIP(), []int{187, 0}
 }
 
 type Event struct {
@@ -1217,8 +1217,9 @@ type AccountNews struct {
 	Revocations   []*Revocation          `protobuf:"bytes,1,rep,name=revocations,proto3" json:"revocations,omitempty"`         // in the order in which the sender learned them
 	Elsewhere     []*DeviceCert          `protobuf:"bytes,2,rep,name=elsewhere,proto3" json:"elsewhere,omitempty"`             // the receiver's other devices that are only in chats without it
 	Names         []*DeviceName          `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`                     // only between the devices of one account
-	MoveAsk       *MoveAsk               `protobuf:"bytes,20,opt,name=move_ask,json=moveAsk,proto3" json:"move_ask,omitempty"` // each of these two comes alone
+	MoveAsk       *MoveAsk               `protobuf:"bytes,20,opt,name=move_ask,json=moveAsk,proto3" json:"move_ask,omitempty"` // each of these three comes alone
 	MoveAnswer    *MoveAnswer            `protobuf:"bytes,21,opt,name=move_answer,json=moveAnswer,proto3" json:"move_answer,omitempty"`
+	ImportOffer   *ImportOffer           `protobuf:"bytes,22,opt,name=import_offer,json=importOffer,proto3" json:"import_offer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1288,6 +1289,59 @@ func (x *AccountNews) GetMoveAnswer() *MoveAnswer {
 	return nil
 }
 
+func (x *AccountNews) GetImportOffer() *ImportOffer {
+	if x != nil {
+		return x.ImportOffer
+	}
+	return nil
+}
+
+// ImportOffer lists the sender's unshared imports for another device of its account (spec/members.md#unshared-imports).
+// It retires nothing: they never left their device.
+type ImportOffer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Imports       []*ImportOffer_Import  `protobuf:"bytes,1,rep,name=imports,proto3" json:"imports,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportOffer) Reset() {
+	*x = ImportOffer{}
+	mi := &file_demes_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportOffer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportOffer) ProtoMessage() {}
+
+func (x *ImportOffer) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportOffer.ProtoReflect.Descriptor instead.
+func (*ImportOffer) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *ImportOffer) GetImports() []*ImportOffer_Import {
+	if x != nil {
+		return x.Imports
+	}
+	return nil
+}
+
 // MoveAsk goes from the old device of a move to the new one, only over a link (spec/members.md#moving).
 type MoveAsk struct {
 	state             protoimpl.MessageState `protogen:"open.v1"`
@@ -1302,7 +1356,7 @@ type MoveAsk struct {
 
 func (x *MoveAsk) Reset() {
 	*x = MoveAsk{}
-	mi := &file_demes_proto_msgTypes[7]
+	mi := &file_demes_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1314,7 +1368,7 @@ func (x *MoveAsk) String() string {
 func (*MoveAsk) ProtoMessage() {}
 
 func (x *MoveAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[7]
+	mi := &file_demes_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1327,7 +1381,7 @@ func (x *MoveAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveAsk.ProtoReflect.Descriptor instead.
 func (*MoveAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{7}
+	return file_demes_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *MoveAsk) GetSeed() []byte {
@@ -1365,17 +1419,87 @@ func (x *MoveAsk) GetStoresAccountFile() bool {
 	return false
 }
 
-// MoveAnswer says that the new device has persisted the seed.
+// MoveWait is what the old device shows of a chat that has not moved yet. The new one only displays it.
+type MoveWait struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Title         string                 `protobuf:"bytes,1,opt,name=title,proto3" json:"title,omitempty"`
+	Cause         string                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"` // as in the API
+	Files         uint32                 `protobuf:"varint,3,opt,name=files,proto3" json:"files,omitempty"`
+	People        []string               `protobuf:"bytes,4,rep,name=people,proto3" json:"people,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MoveWait) Reset() {
+	*x = MoveWait{}
+	mi := &file_demes_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveWait) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveWait) ProtoMessage() {}
+
+func (x *MoveWait) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveWait.ProtoReflect.Descriptor instead.
+func (*MoveWait) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *MoveWait) GetTitle() string {
+	if x != nil {
+		return x.Title
+	}
+	return ""
+}
+
+func (x *MoveWait) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
+func (x *MoveWait) GetFiles() uint32 {
+	if x != nil {
+		return x.Files
+	}
+	return 0
+}
+
+func (x *MoveWait) GetPeople() []string {
+	if x != nil {
+		return x.People
+	}
+	return nil
+}
+
+// MoveAnswer says that the new device has persisted the seed. Its progress retires the list of whole chats. The other
+// fields for moves retire nothing: what they carry was lost with the old device.
 type MoveAnswer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Chats         [][]byte               `protobuf:"bytes,1,rep,name=chats,proto3" json:"chats,omitempty"` // that it has up to their position, with the history
+	Progress      []*MoveAnswer_Chat     `protobuf:"bytes,2,rep,name=progress,proto3" json:"progress,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MoveAnswer) Reset() {
 	*x = MoveAnswer{}
-	mi := &file_demes_proto_msgTypes[8]
+	mi := &file_demes_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1387,7 +1511,7 @@ func (x *MoveAnswer) String() string {
 func (*MoveAnswer) ProtoMessage() {}
 
 func (x *MoveAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[8]
+	mi := &file_demes_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1400,12 +1524,174 @@ func (x *MoveAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveAnswer.ProtoReflect.Descriptor instead.
 func (*MoveAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{8}
+	return file_demes_proto_rawDescGZIP(), []int{10}
 }
 
-func (x *MoveAnswer) GetChats() [][]byte {
+func (x *MoveAnswer) GetProgress() []*MoveAnswer_Chat {
 	if x != nil {
-		return x.Chats
+		return x.Progress
+	}
+	return nil
+}
+
+// MoveFetch requests a part of a chat from the old device: its MoveManifest, unless a field is set.
+type MoveFetch struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Copy          bool                   `protobuf:"varint,1,opt,name=copy,proto3" json:"copy,omitempty"`    // the chat, as in a backup
+	Import        []byte                 `protobuf:"bytes,2,opt,name=import,proto3" json:"import,omitempty"` // the import with this id; any device of the account may request it
+	Value         string                 `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`   // the stored value with this name
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MoveFetch) Reset() {
+	*x = MoveFetch{}
+	mi := &file_demes_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveFetch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveFetch) ProtoMessage() {}
+
+func (x *MoveFetch) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveFetch.ProtoReflect.Descriptor instead.
+func (*MoveFetch) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *MoveFetch) GetCopy() bool {
+	if x != nil {
+		return x.Copy
+	}
+	return false
+}
+
+func (x *MoveFetch) GetImport() []byte {
+	if x != nil {
+		return x.Import
+	}
+	return nil
+}
+
+func (x *MoveFetch) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
+// MoveManifest is what only the old device knows of a chat.
+type MoveManifest struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Files           []byte                 `protobuf:"bytes,1,opt,name=files,proto3" json:"files,omitempty"`     // the ids of those that it holds, one after the other
+	Imports         [][]byte               `protobuf:"bytes,2,rep,name=imports,proto3" json:"imports,omitempty"` // that are not shared
+	ClearedIndex    uint64                 `protobuf:"varint,3,opt,name=cleared_index,json=clearedIndex,proto3" json:"cleared_index,omitempty"`
+	ClearedPosition uint64                 `protobuf:"varint,4,opt,name=cleared_position,json=clearedPosition,proto3" json:"cleared_position,omitempty"`
+	Deleted         []*EventRef            `protobuf:"bytes,5,rep,name=deleted,proto3" json:"deleted,omitempty"`                                     // on that device only, after the cleared part
+	DroppedImports  [][]byte               `protobuf:"bytes,6,rep,name=dropped_imports,json=droppedImports,proto3" json:"dropped_imports,omitempty"` // that it has had, and deleted
+	Values          []*MoveManifest_Value  `protobuf:"bytes,7,rep,name=values,proto3" json:"values,omitempty"`                                       // that a backup has beside the chat's own, such as the data of mini apps
+	Holders         *FilesKnown            `protobuf:"bytes,8,opt,name=holders,proto3" json:"holders,omitempty"`                                     // no part of the version
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *MoveManifest) Reset() {
+	*x = MoveManifest{}
+	mi := &file_demes_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveManifest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveManifest) ProtoMessage() {}
+
+func (x *MoveManifest) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveManifest.ProtoReflect.Descriptor instead.
+func (*MoveManifest) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *MoveManifest) GetFiles() []byte {
+	if x != nil {
+		return x.Files
+	}
+	return nil
+}
+
+func (x *MoveManifest) GetImports() [][]byte {
+	if x != nil {
+		return x.Imports
+	}
+	return nil
+}
+
+func (x *MoveManifest) GetClearedIndex() uint64 {
+	if x != nil {
+		return x.ClearedIndex
+	}
+	return 0
+}
+
+func (x *MoveManifest) GetClearedPosition() uint64 {
+	if x != nil {
+		return x.ClearedPosition
+	}
+	return 0
+}
+
+func (x *MoveManifest) GetDeleted() []*EventRef {
+	if x != nil {
+		return x.Deleted
+	}
+	return nil
+}
+
+func (x *MoveManifest) GetDroppedImports() [][]byte {
+	if x != nil {
+		return x.DroppedImports
+	}
+	return nil
+}
+
+func (x *MoveManifest) GetValues() []*MoveManifest_Value {
+	if x != nil {
+		return x.Values
+	}
+	return nil
+}
+
+func (x *MoveManifest) GetHolders() *FilesKnown {
+	if x != nil {
+		return x.Holders
 	}
 	return nil
 }
@@ -1422,7 +1708,7 @@ type DeviceName struct {
 
 func (x *DeviceName) Reset() {
 	*x = DeviceName{}
-	mi := &file_demes_proto_msgTypes[9]
+	mi := &file_demes_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1434,7 +1720,7 @@ func (x *DeviceName) String() string {
 func (*DeviceName) ProtoMessage() {}
 
 func (x *DeviceName) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[9]
+	mi := &file_demes_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1447,7 +1733,7 @@ func (x *DeviceName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceName.ProtoReflect.Descriptor instead.
 func (*DeviceName) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{9}
+	return file_demes_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *DeviceName) GetCert() *DeviceCert {
@@ -1483,7 +1769,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_demes_proto_msgTypes[10]
+	mi := &file_demes_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1495,7 +1781,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[10]
+	mi := &file_demes_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1508,7 +1794,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{10}
+	return file_demes_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Record) GetBody() []byte {
@@ -1549,7 +1835,7 @@ type RecordBody struct {
 
 func (x *RecordBody) Reset() {
 	*x = RecordBody{}
-	mi := &file_demes_proto_msgTypes[11]
+	mi := &file_demes_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1561,7 +1847,7 @@ func (x *RecordBody) String() string {
 func (*RecordBody) ProtoMessage() {}
 
 func (x *RecordBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[11]
+	mi := &file_demes_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1574,7 +1860,7 @@ func (x *RecordBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBody.ProtoReflect.Descriptor instead.
 func (*RecordBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{11}
+	return file_demes_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *RecordBody) GetChat() []byte {
@@ -1668,7 +1954,7 @@ type HostRecord struct {
 
 func (x *HostRecord) Reset() {
 	*x = HostRecord{}
-	mi := &file_demes_proto_msgTypes[12]
+	mi := &file_demes_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1680,7 +1966,7 @@ func (x *HostRecord) String() string {
 func (*HostRecord) ProtoMessage() {}
 
 func (x *HostRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[12]
+	mi := &file_demes_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1693,7 +1979,7 @@ func (x *HostRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostRecord.ProtoReflect.Descriptor instead.
 func (*HostRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{12}
+	return file_demes_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *HostRecord) GetCouncil() [][]byte {
@@ -1734,7 +2020,7 @@ type PlanRecord struct {
 
 func (x *PlanRecord) Reset() {
 	*x = PlanRecord{}
-	mi := &file_demes_proto_msgTypes[13]
+	mi := &file_demes_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1746,7 +2032,7 @@ func (x *PlanRecord) String() string {
 func (*PlanRecord) ProtoMessage() {}
 
 func (x *PlanRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[13]
+	mi := &file_demes_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1759,7 +2045,7 @@ func (x *PlanRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanRecord.ProtoReflect.Descriptor instead.
 func (*PlanRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{13}
+	return file_demes_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *PlanRecord) GetRanks() []*Rank {
@@ -1779,7 +2065,7 @@ type RulesRecord struct {
 
 func (x *RulesRecord) Reset() {
 	*x = RulesRecord{}
-	mi := &file_demes_proto_msgTypes[14]
+	mi := &file_demes_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +2077,7 @@ func (x *RulesRecord) String() string {
 func (*RulesRecord) ProtoMessage() {}
 
 func (x *RulesRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[14]
+	mi := &file_demes_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1804,7 +2090,7 @@ func (x *RulesRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RulesRecord.ProtoReflect.Descriptor instead.
 func (*RulesRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{14}
+	return file_demes_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *RulesRecord) GetRules() uint32 {
@@ -1824,7 +2110,7 @@ type Rank struct {
 
 func (x *Rank) Reset() {
 	*x = Rank{}
-	mi := &file_demes_proto_msgTypes[15]
+	mi := &file_demes_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1836,7 +2122,7 @@ func (x *Rank) String() string {
 func (*Rank) ProtoMessage() {}
 
 func (x *Rank) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[15]
+	mi := &file_demes_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1849,7 +2135,7 @@ func (x *Rank) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rank.ProtoReflect.Descriptor instead.
 func (*Rank) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{15}
+	return file_demes_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Rank) GetDevice() []byte {
@@ -1883,7 +2169,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_demes_proto_msgTypes[16]
+	mi := &file_demes_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1895,7 +2181,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[16]
+	mi := &file_demes_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1908,7 +2194,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{16}
+	return file_demes_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Found) GetFormat() uint32 {
@@ -1976,7 +2262,7 @@ type Start struct {
 
 func (x *Start) Reset() {
 	*x = Start{}
-	mi := &file_demes_proto_msgTypes[17]
+	mi := &file_demes_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1988,7 +2274,7 @@ func (x *Start) String() string {
 func (*Start) ProtoMessage() {}
 
 func (x *Start) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[17]
+	mi := &file_demes_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2001,7 +2287,7 @@ func (x *Start) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Start.ProtoReflect.Descriptor instead.
 func (*Start) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{17}
+	return file_demes_proto_rawDescGZIP(), []int{21}
 }
 
 // Commit changes members and keys.
@@ -2019,7 +2305,7 @@ type Commit struct {
 
 func (x *Commit) Reset() {
 	*x = Commit{}
-	mi := &file_demes_proto_msgTypes[18]
+	mi := &file_demes_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2031,7 +2317,7 @@ func (x *Commit) String() string {
 func (*Commit) ProtoMessage() {}
 
 func (x *Commit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[18]
+	mi := &file_demes_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2044,7 +2330,7 @@ func (x *Commit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commit.ProtoReflect.Descriptor instead.
 func (*Commit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{18}
+	return file_demes_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Commit) GetEpoch() uint64 {
@@ -2102,7 +2388,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_demes_proto_msgTypes[19]
+	mi := &file_demes_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2114,7 +2400,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[19]
+	mi := &file_demes_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2127,7 +2413,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{19}
+	return file_demes_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Change) GetKind() isChange_Kind {
@@ -2181,7 +2467,7 @@ type Leave struct {
 
 func (x *Leave) Reset() {
 	*x = Leave{}
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2193,7 +2479,7 @@ func (x *Leave) String() string {
 func (*Leave) ProtoMessage() {}
 
 func (x *Leave) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2206,7 +2492,7 @@ func (x *Leave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Leave.ProtoReflect.Descriptor instead.
 func (*Leave) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{20}
+	return file_demes_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Leave) GetPerson() bool {
@@ -2232,7 +2518,7 @@ type KeeperChange struct {
 
 func (x *KeeperChange) Reset() {
 	*x = KeeperChange{}
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2244,7 +2530,7 @@ func (x *KeeperChange) String() string {
 func (*KeeperChange) ProtoMessage() {}
 
 func (x *KeeperChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2257,7 +2543,7 @@ func (x *KeeperChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperChange.ProtoReflect.Descriptor instead.
 func (*KeeperChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{21}
+	return file_demes_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *KeeperChange) GetKind() isKeeperChange_Kind {
@@ -2327,7 +2613,7 @@ type KeeperPlace struct {
 
 func (x *KeeperPlace) Reset() {
 	*x = KeeperPlace{}
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2339,7 +2625,7 @@ func (x *KeeperPlace) String() string {
 func (*KeeperPlace) ProtoMessage() {}
 
 func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2352,7 +2638,7 @@ func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperPlace.ProtoReflect.Descriptor instead.
 func (*KeeperPlace) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{22}
+	return file_demes_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *KeeperPlace) GetDevice() []byte {
@@ -2386,7 +2672,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2398,7 +2684,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2411,7 +2697,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{23}
+	return file_demes_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Invite) GetInviteKey() []byte {
@@ -2488,7 +2774,7 @@ type HistoryChoice struct {
 
 func (x *HistoryChoice) Reset() {
 	*x = HistoryChoice{}
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2500,7 +2786,7 @@ func (x *HistoryChoice) String() string {
 func (*HistoryChoice) ProtoMessage() {}
 
 func (x *HistoryChoice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2513,7 +2799,7 @@ func (x *HistoryChoice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryChoice.ProtoReflect.Descriptor instead.
 func (*HistoryChoice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{24}
+	return file_demes_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *HistoryChoice) GetOn() bool {
@@ -2540,7 +2826,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2552,7 +2838,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2565,7 +2851,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{25}
+	return file_demes_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Revoke) GetInviteKey() []byte {
@@ -2594,7 +2880,7 @@ type Exclusions struct {
 
 func (x *Exclusions) Reset() {
 	*x = Exclusions{}
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2606,7 +2892,7 @@ func (x *Exclusions) String() string {
 func (*Exclusions) ProtoMessage() {}
 
 func (x *Exclusions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2619,7 +2905,7 @@ func (x *Exclusions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exclusions.ProtoReflect.Descriptor instead.
 func (*Exclusions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{26}
+	return file_demes_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Exclusions) GetRemovals() []*Removal {
@@ -2654,7 +2940,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2666,7 +2952,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2679,7 +2965,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{27}
+	return file_demes_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Removal) GetDevice() []byte {
@@ -2757,7 +3043,7 @@ type RemovalNote struct {
 
 func (x *RemovalNote) Reset() {
 	*x = RemovalNote{}
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2769,7 +3055,7 @@ func (x *RemovalNote) String() string {
 func (*RemovalNote) ProtoMessage() {}
 
 func (x *RemovalNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2782,7 +3068,7 @@ func (x *RemovalNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalNote.ProtoReflect.Descriptor instead.
 func (*RemovalNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{28}
+	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *RemovalNote) GetBody() []byte {
@@ -2819,7 +3105,7 @@ type RemovalBody struct {
 
 func (x *RemovalBody) Reset() {
 	*x = RemovalBody{}
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2831,7 +3117,7 @@ func (x *RemovalBody) String() string {
 func (*RemovalBody) ProtoMessage() {}
 
 func (x *RemovalBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2844,7 +3130,7 @@ func (x *RemovalBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalBody.ProtoReflect.Descriptor instead.
 func (*RemovalBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{29}
+	return file_demes_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *RemovalBody) GetChat() []byte {
@@ -2894,7 +3180,7 @@ type CancelledInvite struct {
 
 func (x *CancelledInvite) Reset() {
 	*x = CancelledInvite{}
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2906,7 +3192,7 @@ func (x *CancelledInvite) String() string {
 func (*CancelledInvite) ProtoMessage() {}
 
 func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2919,7 +3205,7 @@ func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelledInvite.ProtoReflect.Descriptor instead.
 func (*CancelledInvite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{30}
+	return file_demes_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *CancelledInvite) GetInviteKey() []byte {
@@ -2961,7 +3247,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2973,7 +3259,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2986,7 +3272,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{31}
+	return file_demes_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Profile) GetName() string {
@@ -3021,7 +3307,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3033,7 +3319,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3046,7 +3332,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{32}
+	return file_demes_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Role) GetAccount() []byte {
@@ -3076,7 +3362,7 @@ type Settings struct {
 
 func (x *Settings) Reset() {
 	*x = Settings{}
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3088,7 +3374,7 @@ func (x *Settings) String() string {
 func (*Settings) ProtoMessage() {}
 
 func (x *Settings) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3101,7 +3387,7 @@ func (x *Settings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settings.ProtoReflect.Descriptor instead.
 func (*Settings) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{33}
+	return file_demes_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Settings) GetAdminsInvite() bool {
@@ -3144,7 +3430,7 @@ type Credential struct {
 
 func (x *Credential) Reset() {
 	*x = Credential{}
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3156,7 +3442,7 @@ func (x *Credential) String() string {
 func (*Credential) ProtoMessage() {}
 
 func (x *Credential) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3169,7 +3455,7 @@ func (x *Credential) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credential.ProtoReflect.Descriptor instead.
 func (*Credential) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{34}
+	return file_demes_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Credential) GetCert() *DeviceCert {
@@ -3198,7 +3484,7 @@ type Voucher struct {
 
 func (x *Voucher) Reset() {
 	*x = Voucher{}
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3210,7 +3496,7 @@ func (x *Voucher) String() string {
 func (*Voucher) ProtoMessage() {}
 
 func (x *Voucher) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3223,7 +3509,7 @@ func (x *Voucher) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voucher.ProtoReflect.Descriptor instead.
 func (*Voucher) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{35}
+	return file_demes_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Voucher) GetDevice() []byte {
@@ -3252,7 +3538,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3264,7 +3550,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3277,7 +3563,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{36}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *JoinRequest) GetBody() []byte {
@@ -3320,7 +3606,7 @@ type JoinBody struct {
 
 func (x *JoinBody) Reset() {
 	*x = JoinBody{}
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3332,7 +3618,7 @@ func (x *JoinBody) String() string {
 func (*JoinBody) ProtoMessage() {}
 
 func (x *JoinBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3345,7 +3631,7 @@ func (x *JoinBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinBody.ProtoReflect.Descriptor instead.
 func (*JoinBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{37}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *JoinBody) GetChat() []byte {
@@ -3436,7 +3722,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3448,7 +3734,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3461,7 +3747,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{38}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Message) GetSalt() []byte {
@@ -3497,7 +3783,7 @@ type Restricted struct {
 
 func (x *Restricted) Reset() {
 	*x = Restricted{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3509,7 +3795,7 @@ func (x *Restricted) String() string {
 func (*Restricted) ProtoMessage() {}
 
 func (x *Restricted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3522,7 +3808,7 @@ func (x *Restricted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Restricted.ProtoReflect.Descriptor instead.
 func (*Restricted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Restricted) GetEpoch() uint64 {
@@ -3564,7 +3850,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3576,7 +3862,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3589,7 +3875,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *MessageContent) GetText() string {
@@ -3675,7 +3961,7 @@ type LinkPreview struct {
 
 func (x *LinkPreview) Reset() {
 	*x = LinkPreview{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3687,7 +3973,7 @@ func (x *LinkPreview) String() string {
 func (*LinkPreview) ProtoMessage() {}
 
 func (x *LinkPreview) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3700,7 +3986,7 @@ func (x *LinkPreview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPreview.ProtoReflect.Descriptor instead.
 func (*LinkPreview) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *LinkPreview) GetUrl() string {
@@ -3747,7 +4033,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3759,7 +4045,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3772,7 +4058,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -3840,7 +4126,7 @@ type Call struct {
 
 func (x *Call) Reset() {
 	*x = Call{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3852,7 +4138,7 @@ func (x *Call) String() string {
 func (*Call) ProtoMessage() {}
 
 func (x *Call) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3865,7 +4151,7 @@ func (x *Call) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Call.ProtoReflect.Descriptor instead.
 func (*Call) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 // CallStep is what became of a call.
@@ -3880,7 +4166,7 @@ type CallStep struct {
 
 func (x *CallStep) Reset() {
 	*x = CallStep{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3892,7 +4178,7 @@ func (x *CallStep) String() string {
 func (*CallStep) ProtoMessage() {}
 
 func (x *CallStep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3905,7 +4191,7 @@ func (x *CallStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallStep.ProtoReflect.Descriptor instead.
 func (*CallStep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *CallStep) GetKind() CallStep_Kind {
@@ -3939,7 +4225,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3951,7 +4237,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3964,7 +4250,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *App) GetName() string {
@@ -3986,7 +4272,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3998,7 +4284,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4011,7 +4297,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -4052,7 +4338,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4064,7 +4350,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4077,7 +4363,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -4174,7 +4460,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4186,7 +4472,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4199,7 +4485,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -4263,7 +4549,7 @@ type AppPart struct {
 
 func (x *AppPart) Reset() {
 	*x = AppPart{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4275,7 +4561,7 @@ func (x *AppPart) String() string {
 func (*AppPart) ProtoMessage() {}
 
 func (x *AppPart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4288,7 +4574,7 @@ func (x *AppPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppPart.ProtoReflect.Descriptor instead.
 func (*AppPart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *AppPart) GetIndex() uint32 {
@@ -4323,7 +4609,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4335,7 +4621,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4348,7 +4634,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -4376,7 +4662,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4388,7 +4674,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4401,7 +4687,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -4441,7 +4727,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4453,7 +4739,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4466,7 +4752,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *File) GetId() []byte {
@@ -4587,7 +4873,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4599,7 +4885,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4612,7 +4898,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -4752,7 +5038,7 @@ type BoardChange struct {
 
 func (x *BoardChange) Reset() {
 	*x = BoardChange{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4764,7 +5050,7 @@ func (x *BoardChange) String() string {
 func (*BoardChange) ProtoMessage() {}
 
 func (x *BoardChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4777,7 +5063,7 @@ func (x *BoardChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoardChange.ProtoReflect.Descriptor instead.
 func (*BoardChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *BoardChange) GetKind() isBoardChange_Kind {
@@ -4952,7 +5238,7 @@ type Anew struct {
 
 func (x *Anew) Reset() {
 	*x = Anew{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4964,7 +5250,7 @@ func (x *Anew) String() string {
 func (*Anew) ProtoMessage() {}
 
 func (x *Anew) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4977,7 +5263,7 @@ func (x *Anew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Anew.ProtoReflect.Descriptor instead.
 func (*Anew) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Anew) GetChat() []byte {
@@ -5006,7 +5292,7 @@ type Portrait struct {
 
 func (x *Portrait) Reset() {
 	*x = Portrait{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5018,7 +5304,7 @@ func (x *Portrait) String() string {
 func (*Portrait) ProtoMessage() {}
 
 func (x *Portrait) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5031,7 +5317,7 @@ func (x *Portrait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Portrait.ProtoReflect.Descriptor instead.
 func (*Portrait) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Portrait) GetCert() *DeviceCert {
@@ -5065,7 +5351,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5077,7 +5363,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5090,7 +5376,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -5124,7 +5410,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5136,7 +5422,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5149,7 +5435,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -5230,7 +5516,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5242,7 +5528,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5255,7 +5541,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -5312,7 +5598,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5324,7 +5610,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5337,7 +5623,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -5372,7 +5658,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5384,7 +5670,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5397,7 +5683,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -5432,7 +5718,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5444,7 +5730,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5457,7 +5743,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -5512,7 +5798,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5524,7 +5810,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5537,7 +5823,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *State) GetChat() []byte {
@@ -5740,7 +6026,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5752,7 +6038,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5765,7 +6051,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -5805,7 +6091,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5817,7 +6103,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5830,7 +6116,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -5946,7 +6232,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5958,7 +6244,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5971,7 +6257,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -6032,7 +6318,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6044,7 +6330,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6057,7 +6343,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -6128,7 +6414,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6140,7 +6426,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6153,7 +6439,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -6249,7 +6535,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6261,7 +6547,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6274,7 +6560,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -6338,7 +6624,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6350,7 +6636,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6363,7 +6649,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -6400,7 +6686,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6412,7 +6698,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6425,7 +6711,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Base) GetState() *State {
@@ -6518,7 +6804,7 @@ type EarlierEvent struct {
 
 func (x *EarlierEvent) Reset() {
 	*x = EarlierEvent{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6530,7 +6816,7 @@ func (x *EarlierEvent) String() string {
 func (*EarlierEvent) ProtoMessage() {}
 
 func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6543,7 +6829,7 @@ func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierEvent.ProtoReflect.Descriptor instead.
 func (*EarlierEvent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *EarlierEvent) GetEvent() *Event {
@@ -6587,7 +6873,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6599,7 +6885,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6612,7 +6898,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -6692,7 +6978,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6704,7 +6990,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6717,7 +7003,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -7404,7 +7690,7 @@ type ServerOffer struct {
 
 func (x *ServerOffer) Reset() {
 	*x = ServerOffer{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7416,7 +7702,7 @@ func (x *ServerOffer) String() string {
 func (*ServerOffer) ProtoMessage() {}
 
 func (x *ServerOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7429,7 +7715,7 @@ func (x *ServerOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOffer.ProtoReflect.Descriptor instead.
 func (*ServerOffer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ServerOffer) GetOrigin() string {
@@ -7535,7 +7821,7 @@ type PushResult struct {
 
 func (x *PushResult) Reset() {
 	*x = PushResult{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7547,7 +7833,7 @@ func (x *PushResult) String() string {
 func (*PushResult) ProtoMessage() {}
 
 func (x *PushResult) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7560,7 +7846,7 @@ func (x *PushResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushResult.ProtoReflect.Descriptor instead.
 func (*PushResult) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *PushResult) GetOutcome() PushResult_Outcome {
@@ -7597,7 +7883,7 @@ type PreviewKey struct {
 
 func (x *PreviewKey) Reset() {
 	*x = PreviewKey{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7609,7 +7895,7 @@ func (x *PreviewKey) String() string {
 func (*PreviewKey) ProtoMessage() {}
 
 func (x *PreviewKey) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7622,7 +7908,7 @@ func (x *PreviewKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreviewKey.ProtoReflect.Descriptor instead.
 func (*PreviewKey) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *PreviewKey) GetDevice() []byte {
@@ -7665,7 +7951,7 @@ type Previews struct {
 
 func (x *Previews) Reset() {
 	*x = Previews{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7677,7 +7963,7 @@ func (x *Previews) String() string {
 func (*Previews) ProtoMessage() {}
 
 func (x *Previews) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7690,7 +7976,7 @@ func (x *Previews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews.ProtoReflect.Descriptor instead.
 func (*Previews) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Previews) GetSeq() uint64 {
@@ -7744,7 +8030,7 @@ type PushNote struct {
 
 func (x *PushNote) Reset() {
 	*x = PushNote{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7756,7 +8042,7 @@ func (x *PushNote) String() string {
 func (*PushNote) ProtoMessage() {}
 
 func (x *PushNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7769,7 +8055,7 @@ func (x *PushNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushNote.ProtoReflect.Descriptor instead.
 func (*PushNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *PushNote) GetChat() []byte {
@@ -7923,7 +8209,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7935,7 +8221,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7948,7 +8234,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -7978,7 +8264,7 @@ type AccountFileAsk struct {
 
 func (x *AccountFileAsk) Reset() {
 	*x = AccountFileAsk{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7990,7 +8276,7 @@ func (x *AccountFileAsk) String() string {
 func (*AccountFileAsk) ProtoMessage() {}
 
 func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8003,7 +8289,7 @@ func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountFileAsk.ProtoReflect.Descriptor instead.
 func (*AccountFileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *AccountFileAsk) GetSealed() []byte {
@@ -8047,7 +8333,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8059,7 +8345,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8072,7 +8358,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -8131,7 +8417,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8143,7 +8429,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8156,7 +8442,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8298,7 +8584,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8310,7 +8596,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8323,7 +8609,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8368,7 +8654,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8380,7 +8666,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8393,7 +8679,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8452,7 +8738,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8464,7 +8750,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8477,7 +8763,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8575,7 +8861,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8587,7 +8873,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8600,7 +8886,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8630,7 +8916,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8642,7 +8928,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8655,7 +8941,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -8698,7 +8984,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8710,7 +8996,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8723,7 +9009,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -8758,7 +9044,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8770,7 +9056,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8783,7 +9069,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -8818,7 +9104,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8830,7 +9116,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8843,7 +9129,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -8871,7 +9157,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8883,7 +9169,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8896,7 +9182,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -8927,7 +9213,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8939,7 +9225,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8952,7 +9238,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -8998,7 +9284,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9010,7 +9296,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9023,7 +9309,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -9080,7 +9366,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9092,7 +9378,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9105,7 +9391,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -9139,7 +9425,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9151,7 +9437,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9164,7 +9450,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9177,7 +9463,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9189,7 +9475,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9202,7 +9488,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9222,7 +9508,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9234,7 +9520,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9247,7 +9533,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9275,7 +9561,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9287,7 +9573,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9300,7 +9586,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9328,7 +9614,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9340,7 +9626,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9353,7 +9639,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9383,7 +9669,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9395,7 +9681,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9408,7 +9694,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9452,7 +9738,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9464,7 +9750,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9477,7 +9763,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9527,7 +9813,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9539,7 +9825,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9552,7 +9838,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9588,7 +9874,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9600,7 +9886,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9613,7 +9899,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9639,7 +9925,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9651,7 +9937,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9664,7 +9950,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9686,7 +9972,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9698,7 +9984,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9711,7 +9997,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9741,7 +10027,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9753,7 +10039,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9766,7 +10052,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -9810,7 +10096,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9822,7 +10108,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9835,7 +10121,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9876,7 +10162,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9888,7 +10174,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9901,7 +10187,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9929,7 +10215,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9941,7 +10227,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9954,7 +10240,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -10032,7 +10318,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10044,7 +10330,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10057,7 +10343,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Origin) GetState() *State {
@@ -10093,7 +10379,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10105,7 +10391,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10118,7 +10404,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10226,7 +10512,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10238,7 +10524,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10251,7 +10537,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10352,7 +10638,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10364,7 +10650,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10377,7 +10663,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10425,7 +10711,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10437,7 +10723,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10450,7 +10736,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10472,7 +10758,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10484,7 +10770,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10497,7 +10783,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10531,7 +10817,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10543,7 +10829,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10556,7 +10842,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10577,7 +10863,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10589,7 +10875,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10602,7 +10888,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10637,7 +10923,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10649,7 +10935,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10662,7 +10948,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10691,7 +10977,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10703,7 +10989,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10716,7 +11002,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10751,7 +11037,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10763,7 +11049,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10776,7 +11062,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10801,7 +11087,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10813,7 +11099,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10826,7 +11112,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10894,7 +11180,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10906,7 +11192,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10919,7 +11205,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10985,7 +11271,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10997,7 +11283,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11010,7 +11296,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -11053,7 +11339,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11065,7 +11351,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11078,7 +11364,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -11115,7 +11401,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11127,7 +11413,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11140,7 +11426,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11182,7 +11468,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11194,7 +11480,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11207,7 +11493,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11238,7 +11524,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11250,7 +11536,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11263,7 +11549,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11312,7 +11598,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11324,7 +11610,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11337,7 +11623,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11365,7 +11651,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11377,7 +11663,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11390,7 +11676,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11427,7 +11713,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11439,7 +11725,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11452,7 +11738,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11537,7 +11823,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11549,7 +11835,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11562,7 +11848,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11595,7 +11881,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11607,7 +11893,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11620,7 +11906,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11635,7 +11921,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11647,7 +11933,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11660,7 +11946,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11697,7 +11983,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11709,7 +11995,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11722,7 +12008,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11768,7 +12054,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11780,7 +12066,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11793,7 +12079,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11807,7 +12093,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11819,7 +12105,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11832,7 +12118,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11860,7 +12146,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11872,7 +12158,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11885,7 +12171,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11912,7 +12198,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11924,7 +12210,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11937,7 +12223,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11964,7 +12250,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11976,7 +12262,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11989,7 +12275,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -12060,7 +12346,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12072,7 +12358,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12085,7 +12371,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12147,7 +12433,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12159,7 +12445,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12172,7 +12458,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12396,7 +12682,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12408,7 +12694,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12421,7 +12707,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12458,7 +12744,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12470,7 +12756,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12483,7 +12769,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12614,7 +12900,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12626,7 +12912,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12639,7 +12925,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12683,7 +12969,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12695,7 +12981,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12708,7 +12994,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12753,7 +13039,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12765,7 +13051,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12778,7 +13064,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12830,7 +13116,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12842,7 +13128,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12855,7 +13141,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12907,7 +13193,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12919,7 +13205,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12932,7 +13218,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -13023,7 +13309,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13035,7 +13321,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13048,7 +13334,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -13075,7 +13361,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13087,7 +13373,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13100,7 +13386,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -13121,7 +13407,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13133,7 +13419,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13146,7 +13432,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13174,7 +13460,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13186,7 +13472,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13199,7 +13485,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -13233,7 +13519,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13245,7 +13531,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13258,7 +13544,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13330,7 +13616,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13342,7 +13628,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13355,7 +13641,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13400,7 +13686,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13412,7 +13698,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13425,7 +13711,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13474,7 +13760,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13486,7 +13772,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13499,7 +13785,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13529,7 +13815,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13541,7 +13827,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13554,7 +13840,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13598,7 +13884,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13610,7 +13896,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13623,7 +13909,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13677,7 +13963,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13689,7 +13975,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13702,7 +13988,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13761,7 +14047,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13773,7 +14059,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13786,7 +14072,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13854,7 +14140,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13866,7 +14152,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13879,7 +14165,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13997,7 +14283,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14009,7 +14295,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14022,7 +14308,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Card) GetChat() []byte {
@@ -14135,7 +14421,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14147,7 +14433,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14160,7 +14446,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14198,7 +14484,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14210,7 +14496,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14223,7 +14509,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14281,7 +14567,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14293,7 +14579,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14306,7 +14592,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14361,7 +14647,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14373,7 +14659,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14386,7 +14672,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14544,7 +14830,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14556,7 +14842,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14569,7 +14855,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14631,7 +14917,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14643,7 +14929,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14656,7 +14942,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14739,7 +15025,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14751,7 +15037,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14764,7 +15050,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14848,7 +15134,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14860,7 +15146,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14873,7 +15159,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14955,7 +15241,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14967,7 +15253,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14980,7 +15266,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15086,13 +15372,14 @@ type FileAsk struct {
 	HeldChanges   *ListChanges           `protobuf:"bytes,303,opt,name=held_changes,json=heldChanges,proto3" json:"held_changes,omitempty"`       // instead of held: what has changed in it
 	WantedChanges *ListChanges           `protobuf:"bytes,304,opt,name=wanted_changes,json=wantedChanges,proto3" json:"wanted_changes,omitempty"` // with held_changes, to a keeper
 	SmallFiles    [][]byte               `protobuf:"bytes,305,rep,name=small_files,json=smallFiles,proto3" json:"small_files,omitempty"`          // instead of file: asks for all of these files, of one chunk each
+	Move          *MoveFetch             `protobuf:"bytes,306,opt,name=move,proto3" json:"move,omitempty"`                                        // instead of file: from another device of the receiver's account
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15104,7 +15391,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15117,7 +15404,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15183,6 +15470,13 @@ func (x *FileAsk) GetSmallFiles() [][]byte {
 	return nil
 }
 
+func (x *FileAsk) GetMove() *MoveFetch {
+	if x != nil {
+		return x.Move
+	}
+	return nil
+}
+
 // ListChanges says what has changed in a list of files (spec/contents.md#lists-of-files).
 type ListChanges struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -15194,7 +15488,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15206,7 +15500,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15219,7 +15513,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15246,7 +15540,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15258,7 +15552,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15271,7 +15565,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15298,7 +15592,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15310,7 +15604,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15323,7 +15617,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15346,7 +15640,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15358,7 +15652,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15371,7 +15665,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15413,7 +15707,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15425,7 +15719,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15438,7 +15732,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15467,7 +15761,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15479,7 +15773,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15492,7 +15786,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15528,7 +15822,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15540,7 +15834,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15553,7 +15847,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15592,7 +15886,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15604,7 +15898,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15617,7 +15911,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15681,7 +15975,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15693,7 +15987,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15706,7 +16000,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15736,7 +16030,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15748,7 +16042,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15761,7 +16055,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15810,7 +16104,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15822,7 +16116,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15835,7 +16129,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15870,7 +16164,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15882,7 +16176,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15895,7 +16189,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15923,7 +16217,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15935,7 +16229,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15948,7 +16242,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15968,7 +16262,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15980,7 +16274,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15993,7 +16287,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -16021,7 +16315,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16033,7 +16327,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16046,7 +16340,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16078,7 +16372,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16090,7 +16384,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16103,7 +16397,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16172,7 +16466,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16184,7 +16478,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16197,7 +16491,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16270,7 +16564,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16282,7 +16576,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16295,7 +16589,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{191}
+	return file_demes_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16333,17 +16627,73 @@ func (x *DeviceLink) GetMove() bool {
 	return false
 }
 
+type ImportOffer_Import struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Id            []byte                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportOffer_Import) Reset() {
+	*x = ImportOffer_Import{}
+	mi := &file_demes_proto_msgTypes[196]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportOffer_Import) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportOffer_Import) ProtoMessage() {}
+
+func (x *ImportOffer_Import) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[196]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportOffer_Import.ProtoReflect.Descriptor instead.
+func (*ImportOffer_Import) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{7, 0}
+}
+
+func (x *ImportOffer_Import) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *ImportOffer_Import) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
 type MoveAsk_Chat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Position      uint64                 `protobuf:"varint,2,opt,name=position,proto3" json:"position,omitempty"`
+	IsClosed      bool                   `protobuf:"varint,3,opt,name=is_closed,json=isClosed,proto3" json:"is_closed,omitempty"` // no device can enter it, so it moves as a copy
+	Manifest      []byte                 `protobuf:"bytes,4,opt,name=manifest,proto3" json:"manifest,omitempty"`                  // changes whenever its MoveManifest does
+	Preferences   []byte                 `protobuf:"bytes,5,opt,name=preferences,proto3" json:"preferences,omitempty"`            // their version
+	Wait          *MoveWait              `protobuf:"bytes,6,opt,name=wait,proto3" json:"wait,omitempty"`                          // unless it is ready
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16355,7 +16705,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16368,7 +16718,7 @@ func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveAsk_Chat.ProtoReflect.Descriptor instead.
 func (*MoveAsk_Chat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{7, 0}
+	return file_demes_proto_rawDescGZIP(), []int{8, 0}
 }
 
 func (x *MoveAsk_Chat) GetId() []byte {
@@ -16385,6 +16735,170 @@ func (x *MoveAsk_Chat) GetPosition() uint64 {
 	return 0
 }
 
+func (x *MoveAsk_Chat) GetIsClosed() bool {
+	if x != nil {
+		return x.IsClosed
+	}
+	return false
+}
+
+func (x *MoveAsk_Chat) GetManifest() []byte {
+	if x != nil {
+		return x.Manifest
+	}
+	return nil
+}
+
+func (x *MoveAsk_Chat) GetPreferences() []byte {
+	if x != nil {
+		return x.Preferences
+	}
+	return nil
+}
+
+func (x *MoveAsk_Chat) GetWait() *MoveWait {
+	if x != nil {
+		return x.Wait
+	}
+	return nil
+}
+
+type MoveAnswer_Chat struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Id             []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Manifest       []byte                 `protobuf:"bytes,2,opt,name=manifest,proto3" json:"manifest,omitempty"`               // the version that it has applied
+	IsWhole        bool                   `protobuf:"varint,3,opt,name=is_whole,json=isWhole,proto3" json:"is_whole,omitempty"` // it has everything but the files
+	MissingFiles   uint32                 `protobuf:"varint,4,opt,name=missing_files,json=missingFiles,proto3" json:"missing_files,omitempty"`
+	WitnessedIndex uint64                 `protobuf:"varint,5,opt,name=witnessed_index,json=witnessedIndex,proto3" json:"witnessed_index,omitempty"` // up to which it knows that another person, a keeper or the mailbox has the log
+	LacksSpace     bool                   `protobuf:"varint,6,opt,name=lacks_space,json=lacksSpace,proto3" json:"lacks_space,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *MoveAnswer_Chat) Reset() {
+	*x = MoveAnswer_Chat{}
+	mi := &file_demes_proto_msgTypes[198]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveAnswer_Chat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveAnswer_Chat) ProtoMessage() {}
+
+func (x *MoveAnswer_Chat) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[198]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveAnswer_Chat.ProtoReflect.Descriptor instead.
+func (*MoveAnswer_Chat) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{10, 0}
+}
+
+func (x *MoveAnswer_Chat) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+func (x *MoveAnswer_Chat) GetManifest() []byte {
+	if x != nil {
+		return x.Manifest
+	}
+	return nil
+}
+
+func (x *MoveAnswer_Chat) GetIsWhole() bool {
+	if x != nil {
+		return x.IsWhole
+	}
+	return false
+}
+
+func (x *MoveAnswer_Chat) GetMissingFiles() uint32 {
+	if x != nil {
+		return x.MissingFiles
+	}
+	return 0
+}
+
+func (x *MoveAnswer_Chat) GetWitnessedIndex() uint64 {
+	if x != nil {
+		return x.WitnessedIndex
+	}
+	return 0
+}
+
+func (x *MoveAnswer_Chat) GetLacksSpace() bool {
+	if x != nil {
+		return x.LacksSpace
+	}
+	return false
+}
+
+type MoveManifest_Value struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Hash          []byte                 `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MoveManifest_Value) Reset() {
+	*x = MoveManifest_Value{}
+	mi := &file_demes_proto_msgTypes[199]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveManifest_Value) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveManifest_Value) ProtoMessage() {}
+
+func (x *MoveManifest_Value) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[199]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveManifest_Value.ProtoReflect.Descriptor instead.
+func (*MoveManifest_Value) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{12, 0}
+}
+
+func (x *MoveManifest_Value) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *MoveManifest_Value) GetHash() []byte {
+	if x != nil {
+		return x.Hash
+	}
+	return nil
+}
+
 type Previews_Reader struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -16395,7 +16909,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16407,7 +16921,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16420,7 +16934,7 @@ func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews_Reader.ProtoReflect.Descriptor instead.
 func (*Previews_Reader) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78, 0}
+	return file_demes_proto_rawDescGZIP(), []int{82, 0}
 }
 
 func (x *Previews_Reader) GetDevice() []byte {
@@ -16448,7 +16962,7 @@ type PushNote_Mute struct {
 
 func (x *PushNote_Mute) Reset() {
 	*x = PushNote_Mute{}
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16460,7 +16974,7 @@ func (x *PushNote_Mute) String() string {
 func (*PushNote_Mute) ProtoMessage() {}
 
 func (x *PushNote_Mute) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16473,7 +16987,7 @@ func (x *PushNote_Mute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushNote_Mute.ProtoReflect.Descriptor instead.
 func (*PushNote_Mute) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79, 0}
+	return file_demes_proto_rawDescGZIP(), []int{83, 0}
 }
 
 func (x *PushNote_Mute) GetUntilMs() int64 {
@@ -16532,27 +17046,66 @@ const file_demes_proto_rawDesc = "" +
 	"Revocation\x12.\n" +
 	"\arevoked\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\arevoked\x12$\n" +
 	"\x02by\x18\x02 \x01(\v2\x14.demes.v1.DeviceCertR\x02by\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x8a\x02\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xc4\x02\n" +
 	"\vAccountNews\x126\n" +
 	"\vrevocations\x18\x01 \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x122\n" +
 	"\telsewhere\x18\x02 \x03(\v2\x14.demes.v1.DeviceCertR\telsewhere\x12*\n" +
 	"\x05names\x18\x03 \x03(\v2\x14.demes.v1.DeviceNameR\x05names\x12,\n" +
 	"\bmove_ask\x18\x14 \x01(\v2\x11.demes.v1.MoveAskR\amoveAsk\x125\n" +
 	"\vmove_answer\x18\x15 \x01(\v2\x14.demes.v1.MoveAnswerR\n" +
-	"moveAnswer\"\xe8\x01\n" +
+	"moveAnswer\x128\n" +
+	"\fimport_offer\x18\x16 \x01(\v2\x15.demes.v1.ImportOfferR\vimportOffer\"s\n" +
+	"\vImportOffer\x126\n" +
+	"\aimports\x18\x01 \x03(\v2\x1c.demes.v1.ImportOffer.ImportR\aimports\x1a,\n" +
+	"\x06Import\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\fR\x02id\"\xec\x02\n" +
 	"\aMoveAsk\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\fR\x04seed\x12,\n" +
 	"\x05chats\x18\x02 \x03(\v2\x16.demes.v1.MoveAsk.ChatR\x05chats\x12\x16\n" +
 	"\x06finish\x18\x03 \x01(\bR\x06finish\x12\x1f\n" +
 	"\vwords_saved\x18\x04 \x01(\bR\n" +
 	"wordsSaved\x12.\n" +
-	"\x13stores_account_file\x18\x05 \x01(\bR\x11storesAccountFile\x1a2\n" +
+	"\x13stores_account_file\x18\x05 \x01(\bR\x11storesAccountFile\x1a\xb5\x01\n" +
 	"\x04Chat\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\x04R\bposition\"\"\n" +
+	"\bposition\x18\x02 \x01(\x04R\bposition\x12\x1b\n" +
+	"\tis_closed\x18\x03 \x01(\bR\bisClosed\x12\x1a\n" +
+	"\bmanifest\x18\x04 \x01(\fR\bmanifest\x12 \n" +
+	"\vpreferences\x18\x05 \x01(\fR\vpreferences\x12&\n" +
+	"\x04wait\x18\x06 \x01(\v2\x12.demes.v1.MoveWaitR\x04wait\"d\n" +
+	"\bMoveWait\x12\x14\n" +
+	"\x05title\x18\x01 \x01(\tR\x05title\x12\x14\n" +
+	"\x05cause\x18\x02 \x01(\tR\x05cause\x12\x14\n" +
+	"\x05files\x18\x03 \x01(\rR\x05files\x12\x16\n" +
+	"\x06people\x18\x04 \x03(\tR\x06people\"\x8f\x02\n" +
 	"\n" +
-	"MoveAnswer\x12\x14\n" +
-	"\x05chats\x18\x01 \x03(\fR\x05chats\"_\n" +
+	"MoveAnswer\x125\n" +
+	"\bprogress\x18\x02 \x03(\v2\x19.demes.v1.MoveAnswer.ChatR\bprogress\x1a\xbc\x01\n" +
+	"\x04Chat\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12\x1a\n" +
+	"\bmanifest\x18\x02 \x01(\fR\bmanifest\x12\x19\n" +
+	"\bis_whole\x18\x03 \x01(\bR\aisWhole\x12#\n" +
+	"\rmissing_files\x18\x04 \x01(\rR\fmissingFiles\x12'\n" +
+	"\x0fwitnessed_index\x18\x05 \x01(\x04R\x0ewitnessedIndex\x12\x1f\n" +
+	"\vlacks_space\x18\x06 \x01(\bR\n" +
+	"lacksSpaceJ\x04\b\x01\x10\x02R\x05chats\"M\n" +
+	"\tMoveFetch\x12\x12\n" +
+	"\x04copy\x18\x01 \x01(\bR\x04copy\x12\x16\n" +
+	"\x06import\x18\x02 \x01(\fR\x06import\x12\x14\n" +
+	"\x05value\x18\x03 \x01(\tR\x05value\"\xfc\x02\n" +
+	"\fMoveManifest\x12\x14\n" +
+	"\x05files\x18\x01 \x01(\fR\x05files\x12\x18\n" +
+	"\aimports\x18\x02 \x03(\fR\aimports\x12#\n" +
+	"\rcleared_index\x18\x03 \x01(\x04R\fclearedIndex\x12)\n" +
+	"\x10cleared_position\x18\x04 \x01(\x04R\x0fclearedPosition\x12,\n" +
+	"\adeleted\x18\x05 \x03(\v2\x12.demes.v1.EventRefR\adeleted\x12'\n" +
+	"\x0fdropped_imports\x18\x06 \x03(\fR\x0edroppedImports\x124\n" +
+	"\x06values\x18\a \x03(\v2\x1c.demes.v1.MoveManifest.ValueR\x06values\x12.\n" +
+	"\aholders\x18\b \x01(\v2\x14.demes.v1.FilesKnownR\aholders\x1a/\n" +
+	"\x05Value\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
+	"\x04hash\x18\x02 \x01(\fR\x04hash\"_\n" +
 	"\n" +
 	"DeviceName\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
@@ -17753,7 +18306,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04NONE\x10\x00\x12\n" +
 	"\n" +
 	"\x06WANTED\x10\x01\x12\b\n" +
-	"\x04HELD\x10\x02\"\x88\x03\n" +
+	"\x04HELD\x10\x02\"\xb2\x03\n" +
 	"\aFileAsk\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04file\x18\x02 \x01(\fR\x04file\x12'\n" +
@@ -17764,7 +18317,8 @@ const file_demes_proto_rawDesc = "" +
 	"\fheld_changes\x18\xaf\x02 \x01(\v2\x15.demes.v1.ListChangesR\vheldChanges\x12=\n" +
 	"\x0ewanted_changes\x18\xb0\x02 \x01(\v2\x15.demes.v1.ListChangesR\rwantedChanges\x12 \n" +
 	"\vsmall_files\x18\xb1\x02 \x03(\fR\n" +
-	"smallFiles\"F\n" +
+	"smallFiles\x12(\n" +
+	"\x04move\x18\xb2\x02 \x01(\v2\x13.demes.v1.MoveFetchR\x04move\"F\n" +
 	"\vListChanges\x12%\n" +
 	"\x04rows\x18\x01 \x03(\v2\x11.demes.v1.ListRowR\x04rows\x12\x10\n" +
 	"\x03sum\x18\x02 \x01(\fR\x03sum\"3\n" +
@@ -17880,7 +18434,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 195)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 202)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -17903,194 +18457,201 @@ var file_demes_proto_goTypes = []any{
 	(*DeviceCert)(nil),         // 18: demes.v1.DeviceCert
 	(*Revocation)(nil),         // 19: demes.v1.Revocation
 	(*AccountNews)(nil),        // 20: demes.v1.AccountNews
-	(*MoveAsk)(nil),            // 21: demes.v1.MoveAsk
-	(*MoveAnswer)(nil),         // 22: demes.v1.MoveAnswer
-	(*DeviceName)(nil),         // 23: demes.v1.DeviceName
-	(*Record)(nil),             // 24: demes.v1.Record
-	(*RecordBody)(nil),         // 25: demes.v1.RecordBody
-	(*HostRecord)(nil),         // 26: demes.v1.HostRecord
-	(*PlanRecord)(nil),         // 27: demes.v1.PlanRecord
-	(*RulesRecord)(nil),        // 28: demes.v1.RulesRecord
-	(*Rank)(nil),               // 29: demes.v1.Rank
-	(*Found)(nil),              // 30: demes.v1.Found
-	(*Start)(nil),              // 31: demes.v1.Start
-	(*Commit)(nil),             // 32: demes.v1.Commit
-	(*Change)(nil),             // 33: demes.v1.Change
-	(*Leave)(nil),              // 34: demes.v1.Leave
-	(*KeeperChange)(nil),       // 35: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),        // 36: demes.v1.KeeperPlace
-	(*Invite)(nil),             // 37: demes.v1.Invite
-	(*HistoryChoice)(nil),      // 38: demes.v1.HistoryChoice
-	(*Revoke)(nil),             // 39: demes.v1.Revoke
-	(*Exclusions)(nil),         // 40: demes.v1.Exclusions
-	(*Removal)(nil),            // 41: demes.v1.Removal
-	(*RemovalNote)(nil),        // 42: demes.v1.RemovalNote
-	(*RemovalBody)(nil),        // 43: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),    // 44: demes.v1.CancelledInvite
-	(*Profile)(nil),            // 45: demes.v1.Profile
-	(*Role)(nil),               // 46: demes.v1.Role
-	(*Settings)(nil),           // 47: demes.v1.Settings
-	(*Credential)(nil),         // 48: demes.v1.Credential
-	(*Voucher)(nil),            // 49: demes.v1.Voucher
-	(*JoinRequest)(nil),        // 50: demes.v1.JoinRequest
-	(*JoinBody)(nil),           // 51: demes.v1.JoinBody
-	(*Message)(nil),            // 52: demes.v1.Message
-	(*Restricted)(nil),         // 53: demes.v1.Restricted
-	(*MessageContent)(nil),     // 54: demes.v1.MessageContent
-	(*LinkPreview)(nil),        // 55: demes.v1.LinkPreview
-	(*Activity)(nil),           // 56: demes.v1.Activity
-	(*Call)(nil),               // 57: demes.v1.Call
-	(*CallStep)(nil),           // 58: demes.v1.CallStep
-	(*App)(nil),                // 59: demes.v1.App
-	(*Poll)(nil),               // 60: demes.v1.Poll
-	(*Action)(nil),             // 61: demes.v1.Action
-	(*AppUpdate)(nil),          // 62: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 63: demes.v1.AppPart
-	(*AppNotice)(nil),          // 64: demes.v1.AppNotice
-	(*Choice)(nil),             // 65: demes.v1.Choice
-	(*File)(nil),               // 66: demes.v1.File
-	(*Amend)(nil),              // 67: demes.v1.Amend
-	(*BoardChange)(nil),        // 68: demes.v1.BoardChange
-	(*Anew)(nil),               // 69: demes.v1.Anew
-	(*Portrait)(nil),           // 70: demes.v1.Portrait
-	(*EventRef)(nil),           // 71: demes.v1.EventRef
-	(*Entry)(nil),              // 72: demes.v1.Entry
-	(*Continuation)(nil),       // 73: demes.v1.Continuation
-	(*Stand)(nil),              // 74: demes.v1.Stand
-	(*StandBody)(nil),          // 75: demes.v1.StandBody
-	(*Lines)(nil),              // 76: demes.v1.Lines
-	(*State)(nil),              // 77: demes.v1.State
-	(*Instant)(nil),            // 78: demes.v1.Instant
-	(*MemberState)(nil),        // 79: demes.v1.MemberState
-	(*KeeperState)(nil),        // 80: demes.v1.KeeperState
-	(*GoneState)(nil),          // 81: demes.v1.GoneState
-	(*InviteState)(nil),        // 82: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 83: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 84: demes.v1.HistoryEnd
-	(*Base)(nil),               // 85: demes.v1.Base
-	(*EarlierEvent)(nil),       // 86: demes.v1.EarlierEvent
-	(*Retitled)(nil),           // 87: demes.v1.Retitled
-	(*Frame)(nil),              // 88: demes.v1.Frame
-	(*ServerOffer)(nil),        // 89: demes.v1.ServerOffer
-	(*PushResult)(nil),         // 90: demes.v1.PushResult
-	(*PreviewKey)(nil),         // 91: demes.v1.PreviewKey
-	(*Previews)(nil),           // 92: demes.v1.Previews
-	(*PushNote)(nil),           // 93: demes.v1.PushNote
-	(*ServeAsk)(nil),           // 94: demes.v1.ServeAsk
-	(*AccountFileAsk)(nil),     // 95: demes.v1.AccountFileAsk
-	(*SetupLink)(nil),          // 96: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 97: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 98: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 99: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 100: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 101: demes.v1.CallFeedback
-	(*Desk)(nil),               // 102: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 103: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 104: demes.v1.Deletions
-	(*Deletion)(nil),           // 105: demes.v1.Deletion
-	(*Knock)(nil),              // 106: demes.v1.Knock
-	(*SignedHead)(nil),         // 107: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 108: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 109: demes.v1.ProofLetter
-	(*ContinueAsk)(nil),        // 110: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 111: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 112: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 113: demes.v1.Rejoin
-	(*Judge)(nil),              // 114: demes.v1.Judge
-	(*RevealAsk)(nil),          // 115: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 116: demes.v1.Revealed
-	(*Content)(nil),            // 117: demes.v1.Content
-	(*Raft)(nil),               // 118: demes.v1.Raft
-	(*Events)(nil),             // 119: demes.v1.Events
-	(*Appended)(nil),           // 120: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 121: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 122: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 123: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 124: demes.v1.Settled
-	(*Origin)(nil),             // 125: demes.v1.Origin
-	(*SettledEntry)(nil),       // 126: demes.v1.SettledEntry
-	(*Have)(nil),               // 127: demes.v1.Have
-	(*Power)(nil),              // 128: demes.v1.Power
-	(*PowerHeard)(nil),         // 129: demes.v1.PowerHeard
-	(*Version)(nil),            // 130: demes.v1.Version
-	(*Versions)(nil),           // 131: demes.v1.Versions
-	(*VersionKnown)(nil),       // 132: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 133: demes.v1.Fetch
-	(*Suspicion)(nil),          // 134: demes.v1.Suspicion
-	(*Latency)(nil),            // 135: demes.v1.Latency
-	(*Report)(nil),             // 136: demes.v1.Report
-	(*Status)(nil),             // 137: demes.v1.Status
-	(*StatusDelta)(nil),        // 138: demes.v1.StatusDelta
-	(*Cells)(nil),              // 139: demes.v1.Cells
-	(*Forward)(nil),            // 140: demes.v1.Forward
-	(*Forwarded)(nil),          // 141: demes.v1.Forwarded
-	(*Held)(nil),               // 142: demes.v1.Held
-	(*KnownMarks)(nil),         // 143: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 144: demes.v1.Delivered
-	(*Marks)(nil),              // 145: demes.v1.Marks
-	(*Positions)(nil),          // 146: demes.v1.Positions
-	(*Goodbye)(nil),            // 147: demes.v1.Goodbye
-	(*Handover)(nil),           // 148: demes.v1.Handover
-	(*HandoverBody)(nil),       // 149: demes.v1.HandoverBody
-	(*Typing)(nil),             // 150: demes.v1.Typing
-	(*Hint)(nil),               // 151: demes.v1.Hint
-	(*Realtime)(nil),           // 152: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 153: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 154: demes.v1.Mailbox
-	(*Letter)(nil),             // 155: demes.v1.Letter
-	(*LetterBody)(nil),         // 156: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 157: demes.v1.Acceptance
-	(*Slip)(nil),               // 158: demes.v1.Slip
-	(*Expulsion)(nil),          // 159: demes.v1.Expulsion
-	(*Subscription)(nil),       // 160: demes.v1.Subscription
-	(*Side)(nil),               // 161: demes.v1.Side
-	(*CouncilLetter)(nil),      // 162: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 163: demes.v1.VoterState
-	(*Dispatch)(nil),           // 164: demes.v1.Dispatch
-	(*Prepared)(nil),           // 165: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 166: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 167: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 168: demes.v1.FileLetter
-	(*FilePart)(nil),           // 169: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 170: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 171: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 172: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 173: demes.v1.Enclosed
-	(*Beat)(nil),               // 174: demes.v1.Beat
-	(*Hosting)(nil),            // 175: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 176: demes.v1.JoinAsk
-	(*Card)(nil),               // 177: demes.v1.Card
-	(*Admission)(nil),          // 178: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 179: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 180: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 181: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 182: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 183: demes.v1.AddedChat
-	(*Contact)(nil),            // 184: demes.v1.Contact
-	(*Ways)(nil),               // 185: demes.v1.Ways
-	(*Sleep)(nil),              // 186: demes.v1.Sleep
-	(*FileAsk)(nil),            // 187: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 188: demes.v1.ListChanges
-	(*ListRow)(nil),            // 189: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 190: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 191: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 192: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 193: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 194: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 195: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 196: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 197: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 198: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 199: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 200: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 201: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 202: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 203: demes.v1.FileKnown
-	(*Link)(nil),               // 204: demes.v1.Link
-	(*DeviceLink)(nil),         // 205: demes.v1.DeviceLink
-	(*MoveAsk_Chat)(nil),       // 206: demes.v1.MoveAsk.Chat
-	(*Previews_Reader)(nil),    // 207: demes.v1.Previews.Reader
-	(*PushNote_Mute)(nil),      // 208: demes.v1.PushNote.Mute
+	(*ImportOffer)(nil),        // 21: demes.v1.ImportOffer
+	(*MoveAsk)(nil),            // 22: demes.v1.MoveAsk
+	(*MoveWait)(nil),           // 23: demes.v1.MoveWait
+	(*MoveAnswer)(nil),         // 24: demes.v1.MoveAnswer
+	(*MoveFetch)(nil),          // 25: demes.v1.MoveFetch
+	(*MoveManifest)(nil),       // 26: demes.v1.MoveManifest
+	(*DeviceName)(nil),         // 27: demes.v1.DeviceName
+	(*Record)(nil),             // 28: demes.v1.Record
+	(*RecordBody)(nil),         // 29: demes.v1.RecordBody
+	(*HostRecord)(nil),         // 30: demes.v1.HostRecord
+	(*PlanRecord)(nil),         // 31: demes.v1.PlanRecord
+	(*RulesRecord)(nil),        // 32: demes.v1.RulesRecord
+	(*Rank)(nil),               // 33: demes.v1.Rank
+	(*Found)(nil),              // 34: demes.v1.Found
+	(*Start)(nil),              // 35: demes.v1.Start
+	(*Commit)(nil),             // 36: demes.v1.Commit
+	(*Change)(nil),             // 37: demes.v1.Change
+	(*Leave)(nil),              // 38: demes.v1.Leave
+	(*KeeperChange)(nil),       // 39: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),        // 40: demes.v1.KeeperPlace
+	(*Invite)(nil),             // 41: demes.v1.Invite
+	(*HistoryChoice)(nil),      // 42: demes.v1.HistoryChoice
+	(*Revoke)(nil),             // 43: demes.v1.Revoke
+	(*Exclusions)(nil),         // 44: demes.v1.Exclusions
+	(*Removal)(nil),            // 45: demes.v1.Removal
+	(*RemovalNote)(nil),        // 46: demes.v1.RemovalNote
+	(*RemovalBody)(nil),        // 47: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),    // 48: demes.v1.CancelledInvite
+	(*Profile)(nil),            // 49: demes.v1.Profile
+	(*Role)(nil),               // 50: demes.v1.Role
+	(*Settings)(nil),           // 51: demes.v1.Settings
+	(*Credential)(nil),         // 52: demes.v1.Credential
+	(*Voucher)(nil),            // 53: demes.v1.Voucher
+	(*JoinRequest)(nil),        // 54: demes.v1.JoinRequest
+	(*JoinBody)(nil),           // 55: demes.v1.JoinBody
+	(*Message)(nil),            // 56: demes.v1.Message
+	(*Restricted)(nil),         // 57: demes.v1.Restricted
+	(*MessageContent)(nil),     // 58: demes.v1.MessageContent
+	(*LinkPreview)(nil),        // 59: demes.v1.LinkPreview
+	(*Activity)(nil),           // 60: demes.v1.Activity
+	(*Call)(nil),               // 61: demes.v1.Call
+	(*CallStep)(nil),           // 62: demes.v1.CallStep
+	(*App)(nil),                // 63: demes.v1.App
+	(*Poll)(nil),               // 64: demes.v1.Poll
+	(*Action)(nil),             // 65: demes.v1.Action
+	(*AppUpdate)(nil),          // 66: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 67: demes.v1.AppPart
+	(*AppNotice)(nil),          // 68: demes.v1.AppNotice
+	(*Choice)(nil),             // 69: demes.v1.Choice
+	(*File)(nil),               // 70: demes.v1.File
+	(*Amend)(nil),              // 71: demes.v1.Amend
+	(*BoardChange)(nil),        // 72: demes.v1.BoardChange
+	(*Anew)(nil),               // 73: demes.v1.Anew
+	(*Portrait)(nil),           // 74: demes.v1.Portrait
+	(*EventRef)(nil),           // 75: demes.v1.EventRef
+	(*Entry)(nil),              // 76: demes.v1.Entry
+	(*Continuation)(nil),       // 77: demes.v1.Continuation
+	(*Stand)(nil),              // 78: demes.v1.Stand
+	(*StandBody)(nil),          // 79: demes.v1.StandBody
+	(*Lines)(nil),              // 80: demes.v1.Lines
+	(*State)(nil),              // 81: demes.v1.State
+	(*Instant)(nil),            // 82: demes.v1.Instant
+	(*MemberState)(nil),        // 83: demes.v1.MemberState
+	(*KeeperState)(nil),        // 84: demes.v1.KeeperState
+	(*GoneState)(nil),          // 85: demes.v1.GoneState
+	(*InviteState)(nil),        // 86: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 87: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 88: demes.v1.HistoryEnd
+	(*Base)(nil),               // 89: demes.v1.Base
+	(*EarlierEvent)(nil),       // 90: demes.v1.EarlierEvent
+	(*Retitled)(nil),           // 91: demes.v1.Retitled
+	(*Frame)(nil),              // 92: demes.v1.Frame
+	(*ServerOffer)(nil),        // 93: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 94: demes.v1.PushResult
+	(*PreviewKey)(nil),         // 95: demes.v1.PreviewKey
+	(*Previews)(nil),           // 96: demes.v1.Previews
+	(*PushNote)(nil),           // 97: demes.v1.PushNote
+	(*ServeAsk)(nil),           // 98: demes.v1.ServeAsk
+	(*AccountFileAsk)(nil),     // 99: demes.v1.AccountFileAsk
+	(*SetupLink)(nil),          // 100: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 101: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 102: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 103: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 104: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 105: demes.v1.CallFeedback
+	(*Desk)(nil),               // 106: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 107: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 108: demes.v1.Deletions
+	(*Deletion)(nil),           // 109: demes.v1.Deletion
+	(*Knock)(nil),              // 110: demes.v1.Knock
+	(*SignedHead)(nil),         // 111: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 112: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 113: demes.v1.ProofLetter
+	(*ContinueAsk)(nil),        // 114: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 115: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 116: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 117: demes.v1.Rejoin
+	(*Judge)(nil),              // 118: demes.v1.Judge
+	(*RevealAsk)(nil),          // 119: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 120: demes.v1.Revealed
+	(*Content)(nil),            // 121: demes.v1.Content
+	(*Raft)(nil),               // 122: demes.v1.Raft
+	(*Events)(nil),             // 123: demes.v1.Events
+	(*Appended)(nil),           // 124: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 125: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 126: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 127: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 128: demes.v1.Settled
+	(*Origin)(nil),             // 129: demes.v1.Origin
+	(*SettledEntry)(nil),       // 130: demes.v1.SettledEntry
+	(*Have)(nil),               // 131: demes.v1.Have
+	(*Power)(nil),              // 132: demes.v1.Power
+	(*PowerHeard)(nil),         // 133: demes.v1.PowerHeard
+	(*Version)(nil),            // 134: demes.v1.Version
+	(*Versions)(nil),           // 135: demes.v1.Versions
+	(*VersionKnown)(nil),       // 136: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 137: demes.v1.Fetch
+	(*Suspicion)(nil),          // 138: demes.v1.Suspicion
+	(*Latency)(nil),            // 139: demes.v1.Latency
+	(*Report)(nil),             // 140: demes.v1.Report
+	(*Status)(nil),             // 141: demes.v1.Status
+	(*StatusDelta)(nil),        // 142: demes.v1.StatusDelta
+	(*Cells)(nil),              // 143: demes.v1.Cells
+	(*Forward)(nil),            // 144: demes.v1.Forward
+	(*Forwarded)(nil),          // 145: demes.v1.Forwarded
+	(*Held)(nil),               // 146: demes.v1.Held
+	(*KnownMarks)(nil),         // 147: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 148: demes.v1.Delivered
+	(*Marks)(nil),              // 149: demes.v1.Marks
+	(*Positions)(nil),          // 150: demes.v1.Positions
+	(*Goodbye)(nil),            // 151: demes.v1.Goodbye
+	(*Handover)(nil),           // 152: demes.v1.Handover
+	(*HandoverBody)(nil),       // 153: demes.v1.HandoverBody
+	(*Typing)(nil),             // 154: demes.v1.Typing
+	(*Hint)(nil),               // 155: demes.v1.Hint
+	(*Realtime)(nil),           // 156: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 157: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 158: demes.v1.Mailbox
+	(*Letter)(nil),             // 159: demes.v1.Letter
+	(*LetterBody)(nil),         // 160: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 161: demes.v1.Acceptance
+	(*Slip)(nil),               // 162: demes.v1.Slip
+	(*Expulsion)(nil),          // 163: demes.v1.Expulsion
+	(*Subscription)(nil),       // 164: demes.v1.Subscription
+	(*Side)(nil),               // 165: demes.v1.Side
+	(*CouncilLetter)(nil),      // 166: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 167: demes.v1.VoterState
+	(*Dispatch)(nil),           // 168: demes.v1.Dispatch
+	(*Prepared)(nil),           // 169: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 170: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 171: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 172: demes.v1.FileLetter
+	(*FilePart)(nil),           // 173: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 174: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 175: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 176: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 177: demes.v1.Enclosed
+	(*Beat)(nil),               // 178: demes.v1.Beat
+	(*Hosting)(nil),            // 179: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 180: demes.v1.JoinAsk
+	(*Card)(nil),               // 181: demes.v1.Card
+	(*Admission)(nil),          // 182: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 183: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 184: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 185: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 186: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 187: demes.v1.AddedChat
+	(*Contact)(nil),            // 188: demes.v1.Contact
+	(*Ways)(nil),               // 189: demes.v1.Ways
+	(*Sleep)(nil),              // 190: demes.v1.Sleep
+	(*FileAsk)(nil),            // 191: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 192: demes.v1.ListChanges
+	(*ListRow)(nil),            // 193: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 194: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 195: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 196: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 197: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 198: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 199: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 200: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 201: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 202: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 203: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 204: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 205: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 206: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 207: demes.v1.FileKnown
+	(*Link)(nil),               // 208: demes.v1.Link
+	(*DeviceLink)(nil),         // 209: demes.v1.DeviceLink
+	(*ImportOffer_Import)(nil), // 210: demes.v1.ImportOffer.Import
+	(*MoveAsk_Chat)(nil),       // 211: demes.v1.MoveAsk.Chat
+	(*MoveAnswer_Chat)(nil),    // 212: demes.v1.MoveAnswer.Chat
+	(*MoveManifest_Value)(nil), // 213: demes.v1.MoveManifest.Value
+	(*Previews_Reader)(nil),    // 214: demes.v1.Previews.Reader
+	(*PushNote_Mute)(nil),      // 215: demes.v1.PushNote.Mute
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -18099,289 +18660,297 @@ var file_demes_proto_depIdxs = []int32{
 	18,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
 	19,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
 	18,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
-	23,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
-	21,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
-	22,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
-	206, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
-	18,  // 10: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	26,  // 11: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	27,  // 12: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	28,  // 13: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
-	0,   // 14: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
-	29,  // 15: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	18,  // 16: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	33,  // 17: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	42,  // 18: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	50,  // 19: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	50,  // 20: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	36,  // 21: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	41,  // 22: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	44,  // 23: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	42,  // 24: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	18,  // 25: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	18,  // 26: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	71,  // 27: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	67,  // 28: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	66,  // 29: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	56,  // 30: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	66,  // 31: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	55,  // 32: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	60,  // 33: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	59,  // 34: demes.v1.Activity.app:type_name -> demes.v1.App
-	57,  // 35: demes.v1.Activity.call:type_name -> demes.v1.Call
-	1,   // 36: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	18,  // 37: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	65,  // 38: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	62,  // 39: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	63,  // 40: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	58,  // 41: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	64,  // 42: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	62,  // 43: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	71,  // 44: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	61,  // 45: demes.v1.Amend.action:type_name -> demes.v1.Action
-	68,  // 46: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	70,  // 47: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	154, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	69,  // 49: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
-	18,  // 50: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	14,  // 51: demes.v1.Entry.event:type_name -> demes.v1.Event
-	24,  // 52: demes.v1.Entry.record:type_name -> demes.v1.Record
-	17,  // 53: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	30,  // 54: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	74,  // 55: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	79,  // 56: demes.v1.State.members:type_name -> demes.v1.MemberState
-	81,  // 57: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	82,  // 58: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	29,  // 59: demes.v1.State.plan:type_name -> demes.v1.Rank
-	47,  // 60: demes.v1.State.settings:type_name -> demes.v1.Settings
-	78,  // 61: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	80,  // 62: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	38,  // 63: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
-	18,  // 64: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	78,  // 65: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	18,  // 66: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	18,  // 67: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	17,  // 68: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	77,  // 69: demes.v1.Base.state:type_name -> demes.v1.State
-	76,  // 70: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	14,  // 71: demes.v1.Base.found:type_name -> demes.v1.Event
-	87,  // 72: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	178, // 73: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	41,  // 74: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	87,  // 75: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	154, // 76: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	14,  // 77: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
-	14,  // 78: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	118, // 79: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	119, // 80: demes.v1.Frame.events:type_name -> demes.v1.Events
-	124, // 81: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	127, // 82: demes.v1.Frame.have:type_name -> demes.v1.Have
-	133, // 83: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	134, // 84: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	76,  // 85: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	110, // 86: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	135, // 87: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	137, // 88: demes.v1.Frame.status:type_name -> demes.v1.Status
-	147, // 89: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	148, // 90: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	153, // 91: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	150, // 92: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	145, // 93: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	120, // 94: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	111, // 95: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	112, // 96: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	113, // 97: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	114, // 98: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	115, // 99: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	116, // 100: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	107, // 101: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	106, // 102: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	103, // 103: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	104, // 104: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	152, // 105: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	128, // 106: demes.v1.Frame.power:type_name -> demes.v1.Power
-	129, // 107: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	102, // 108: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	97,  // 109: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	154, // 110: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	204, // 111: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	185, // 112: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	167, // 113: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	183, // 114: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	89,  // 115: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	165, // 116: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	166, // 117: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	140, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	141, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	151, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 122: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	99,  // 123: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	91,  // 124: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
-	90,  // 125: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	71,  // 126: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 127: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	207, // 128: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
-	16,  // 129: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	91,  // 130: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	92,  // 131: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	16,  // 132: demes.v1.PushNote.read:type_name -> demes.v1.Mark
-	208, // 133: demes.v1.PushNote.mute:type_name -> demes.v1.PushNote.Mute
-	71,  // 134: demes.v1.PushNote.deleted:type_name -> demes.v1.EventRef
-	204, // 135: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	184, // 136: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 137: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	71,  // 138: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 139: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 140: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	98,  // 141: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 142: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 143: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	105, // 144: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 145: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	176, // 146: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	107, // 147: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 148: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	107, // 149: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 150: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 151: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	71,  // 152: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	117, // 153: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	42,  // 154: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	148, // 155: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	14,  // 156: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 157: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	121, // 158: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	146, // 159: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	122, // 160: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	146, // 161: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	122, // 162: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	126, // 163: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 164: demes.v1.Settled.head:type_name -> demes.v1.Head
-	107, // 165: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	125, // 166: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	77,  // 167: demes.v1.Origin.state:type_name -> demes.v1.State
-	14,  // 168: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	24,  // 169: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 170: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 171: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 172: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 173: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	130, // 174: demes.v1.Have.version:type_name -> demes.v1.Version
-	42,  // 175: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	128, // 176: demes.v1.Have.power:type_name -> demes.v1.Power
-	132, // 177: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	130, // 178: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	136, // 179: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	142, // 180: demes.v1.Status.held:type_name -> demes.v1.Held
-	136, // 181: demes.v1.Status.reports:type_name -> demes.v1.Report
-	107, // 182: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	138, // 183: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	139, // 184: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 185: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	146, // 186: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	142, // 187: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	144, // 188: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	146, // 189: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 190: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 191: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	146, // 192: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	146, // 193: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 194: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	71,  // 195: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	71,  // 196: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	127, // 197: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 198: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	124, // 199: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	170, // 200: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	172, // 201: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	176, // 202: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	162, // 203: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	161, // 204: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	88,  // 205: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	146, // 206: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 207: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	157, // 208: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	158, // 209: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	109, // 210: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	122, // 211: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 212: demes.v1.Slip.head:type_name -> demes.v1.Head
-	172, // 213: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	154, // 214: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	159, // 215: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 216: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	172, // 217: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	42,  // 218: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	76,  // 219: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	163, // 220: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	124, // 221: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 222: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	88,  // 223: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	204, // 224: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	183, // 225: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	169, // 226: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	71,  // 227: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	171, // 228: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	103, // 229: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	171, // 230: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	171, // 231: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	126, // 232: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	117, // 233: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	104, // 234: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	86,  // 235: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	125, // 236: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	175, // 237: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 238: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	50,  // 239: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	180, // 240: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	204, // 241: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	183, // 242: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	183, // 243: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	177, // 244: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 245: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	94,  // 246: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	95,  // 247: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 248: demes.v1.Card.head:type_name -> demes.v1.Head
-	178, // 249: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	42,  // 250: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 251: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	85,  // 252: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	184, // 253: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	182, // 254: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	177, // 255: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 256: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 257: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	89,  // 258: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 259: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 260: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	183, // 261: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	184, // 262: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 263: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 264: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	192, // 265: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	200, // 266: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	193, // 267: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	196, // 268: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	188, // 269: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	188, // 270: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	189, // 271: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 272: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 273: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 274: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 275: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	71,  // 276: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	199, // 277: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 278: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	198, // 279: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	201, // 280: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	203, // 281: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	184, // 282: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	184, // 283: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	284, // [284:284] is the sub-list for method output_type
-	284, // [284:284] is the sub-list for method input_type
-	284, // [284:284] is the sub-list for extension type_name
-	284, // [284:284] is the sub-list for extension extendee
-	0,   // [0:284] is the sub-list for field type_name
+	27,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	22,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
+	24,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
+	21,  // 9: demes.v1.AccountNews.import_offer:type_name -> demes.v1.ImportOffer
+	210, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
+	211, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	212, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
+	75,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
+	213, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
+	206, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
+	18,  // 16: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	30,  // 17: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	31,  // 18: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	32,  // 19: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	0,   // 20: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
+	33,  // 21: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	18,  // 22: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	37,  // 23: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	46,  // 24: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	54,  // 25: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	54,  // 26: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	40,  // 27: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	45,  // 28: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	48,  // 29: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	46,  // 30: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	18,  // 31: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	18,  // 32: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	75,  // 33: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	71,  // 34: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	70,  // 35: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	60,  // 36: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	70,  // 37: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	59,  // 38: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	64,  // 39: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	63,  // 40: demes.v1.Activity.app:type_name -> demes.v1.App
+	61,  // 41: demes.v1.Activity.call:type_name -> demes.v1.Call
+	1,   // 42: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
+	18,  // 43: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	69,  // 44: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	66,  // 45: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	67,  // 46: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	62,  // 47: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	68,  // 48: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	66,  // 49: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	75,  // 50: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	65,  // 51: demes.v1.Amend.action:type_name -> demes.v1.Action
+	72,  // 52: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	74,  // 53: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	158, // 54: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	73,  // 55: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	18,  // 56: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	14,  // 57: demes.v1.Entry.event:type_name -> demes.v1.Event
+	28,  // 58: demes.v1.Entry.record:type_name -> demes.v1.Record
+	17,  // 59: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	34,  // 60: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	78,  // 61: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	83,  // 62: demes.v1.State.members:type_name -> demes.v1.MemberState
+	85,  // 63: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	86,  // 64: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	33,  // 65: demes.v1.State.plan:type_name -> demes.v1.Rank
+	51,  // 66: demes.v1.State.settings:type_name -> demes.v1.Settings
+	82,  // 67: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	84,  // 68: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	42,  // 69: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
+	18,  // 70: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	82,  // 71: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	18,  // 72: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	18,  // 73: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	17,  // 74: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	81,  // 75: demes.v1.Base.state:type_name -> demes.v1.State
+	80,  // 76: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	14,  // 77: demes.v1.Base.found:type_name -> demes.v1.Event
+	91,  // 78: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	182, // 79: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	45,  // 80: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	91,  // 81: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	158, // 82: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	14,  // 83: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
+	14,  // 84: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	122, // 85: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	123, // 86: demes.v1.Frame.events:type_name -> demes.v1.Events
+	128, // 87: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	131, // 88: demes.v1.Frame.have:type_name -> demes.v1.Have
+	137, // 89: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	138, // 90: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	80,  // 91: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	114, // 92: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	139, // 93: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	141, // 94: demes.v1.Frame.status:type_name -> demes.v1.Status
+	151, // 95: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	152, // 96: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	157, // 97: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	154, // 98: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	149, // 99: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	124, // 100: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	115, // 101: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	116, // 102: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	117, // 103: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	118, // 104: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	119, // 105: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	120, // 106: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	111, // 107: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	110, // 108: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	107, // 109: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	108, // 110: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	156, // 111: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	132, // 112: demes.v1.Frame.power:type_name -> demes.v1.Power
+	133, // 113: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	106, // 114: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	101, // 115: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	158, // 116: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	208, // 117: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	189, // 118: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	171, // 119: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	187, // 120: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	93,  // 121: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	169, // 122: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	170, // 123: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	144, // 124: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	145, // 125: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	155, // 126: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 127: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 128: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	103, // 129: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	95,  // 130: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	94,  // 131: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	75,  // 132: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 133: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	214, // 134: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	16,  // 135: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	95,  // 136: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	96,  // 137: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	16,  // 138: demes.v1.PushNote.read:type_name -> demes.v1.Mark
+	215, // 139: demes.v1.PushNote.mute:type_name -> demes.v1.PushNote.Mute
+	75,  // 140: demes.v1.PushNote.deleted:type_name -> demes.v1.EventRef
+	208, // 141: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	188, // 142: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 143: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	75,  // 144: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 145: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 146: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	102, // 147: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 148: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 149: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	109, // 150: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 151: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	180, // 152: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	111, // 153: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 154: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	111, // 155: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 156: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 157: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	75,  // 158: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	121, // 159: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	46,  // 160: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	152, // 161: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 162: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 163: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	125, // 164: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	150, // 165: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	126, // 166: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	150, // 167: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	126, // 168: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	130, // 169: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 170: demes.v1.Settled.head:type_name -> demes.v1.Head
+	111, // 171: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	129, // 172: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	81,  // 173: demes.v1.Origin.state:type_name -> demes.v1.State
+	14,  // 174: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	28,  // 175: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 176: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 177: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 178: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 179: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	134, // 180: demes.v1.Have.version:type_name -> demes.v1.Version
+	46,  // 181: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	132, // 182: demes.v1.Have.power:type_name -> demes.v1.Power
+	136, // 183: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	134, // 184: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	140, // 185: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	146, // 186: demes.v1.Status.held:type_name -> demes.v1.Held
+	140, // 187: demes.v1.Status.reports:type_name -> demes.v1.Report
+	111, // 188: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	142, // 189: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	143, // 190: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 191: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	150, // 192: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	146, // 193: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	148, // 194: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	150, // 195: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 196: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 197: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	150, // 198: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	150, // 199: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 200: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	75,  // 201: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	75,  // 202: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	131, // 203: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 204: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	128, // 205: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	174, // 206: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	176, // 207: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	180, // 208: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	166, // 209: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	165, // 210: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	92,  // 211: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	150, // 212: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 213: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	161, // 214: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	162, // 215: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	113, // 216: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	126, // 217: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 218: demes.v1.Slip.head:type_name -> demes.v1.Head
+	176, // 219: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	158, // 220: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	163, // 221: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 222: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	176, // 223: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	46,  // 224: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	80,  // 225: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	167, // 226: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	128, // 227: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 228: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	92,  // 229: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	208, // 230: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	187, // 231: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	173, // 232: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	75,  // 233: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	175, // 234: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	107, // 235: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	175, // 236: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	175, // 237: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	130, // 238: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	121, // 239: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	108, // 240: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	90,  // 241: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	129, // 242: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	179, // 243: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 244: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	54,  // 245: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	184, // 246: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	208, // 247: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	187, // 248: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	187, // 249: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	181, // 250: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 251: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	98,  // 252: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	99,  // 253: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 254: demes.v1.Card.head:type_name -> demes.v1.Head
+	182, // 255: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	46,  // 256: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 257: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	89,  // 258: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	188, // 259: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	186, // 260: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	181, // 261: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 262: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 263: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	93,  // 264: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 265: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 266: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	187, // 267: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	188, // 268: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 269: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 270: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	196, // 271: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	204, // 272: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	197, // 273: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	200, // 274: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	192, // 275: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	192, // 276: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	25,  // 277: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
+	193, // 278: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 279: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 280: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 281: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 282: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	75,  // 283: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	203, // 284: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 285: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	202, // 286: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	205, // 287: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	207, // 288: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	188, // 289: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	188, // 290: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	23,  // 291: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
+	292, // [292:292] is the sub-list for method output_type
+	292, // [292:292] is the sub-list for method input_type
+	292, // [292:292] is the sub-list for extension type_name
+	292, // [292:292] is the sub-list for extension extendee
+	0,   // [0:292] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18389,33 +18958,33 @@ func file_demes_proto_init() {
 	if File_demes_proto != nil {
 		return
 	}
-	file_demes_proto_msgTypes[11].OneofWrappers = []any{
+	file_demes_proto_msgTypes[15].OneofWrappers = []any{
 		(*RecordBody_Host)(nil),
 		(*RecordBody_Plan)(nil),
 		(*RecordBody_Rules)(nil),
 	}
-	file_demes_proto_msgTypes[19].OneofWrappers = []any{
+	file_demes_proto_msgTypes[23].OneofWrappers = []any{
 		(*Change_Add)(nil),
 		(*Change_Remove)(nil),
 	}
-	file_demes_proto_msgTypes[21].OneofWrappers = []any{
+	file_demes_proto_msgTypes[25].OneofWrappers = []any{
 		(*KeeperChange_Add)(nil),
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
-	file_demes_proto_msgTypes[40].OneofWrappers = []any{}
-	file_demes_proto_msgTypes[42].OneofWrappers = []any{
+	file_demes_proto_msgTypes[44].OneofWrappers = []any{}
+	file_demes_proto_msgTypes[46].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 		(*Activity_Call)(nil),
 	}
-	file_demes_proto_msgTypes[47].OneofWrappers = []any{
+	file_demes_proto_msgTypes[51].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 		(*Action_AppPart)(nil),
 		(*Action_CallStep)(nil),
 	}
-	file_demes_proto_msgTypes[53].OneofWrappers = []any{
+	file_demes_proto_msgTypes[57].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -18423,7 +18992,7 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[54].OneofWrappers = []any{
+	file_demes_proto_msgTypes[58].OneofWrappers = []any{
 		(*BoardChange_Description)(nil),
 		(*BoardChange_Picture)(nil),
 		(*BoardChange_Portrait)(nil),
@@ -18435,11 +19004,11 @@ func file_demes_proto_init() {
 		(*BoardChange_TimerS)(nil),
 		(*BoardChange_Anew)(nil),
 	}
-	file_demes_proto_msgTypes[58].OneofWrappers = []any{
+	file_demes_proto_msgTypes[62].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[74].OneofWrappers = []any{
+	file_demes_proto_msgTypes[78].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -18483,12 +19052,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[112].OneofWrappers = []any{
+	file_demes_proto_msgTypes[116].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[144].OneofWrappers = []any{
+	file_demes_proto_msgTypes[148].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -18502,7 +19071,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   195,
+			NumMessages:   202,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

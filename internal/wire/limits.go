@@ -42,6 +42,18 @@ type Target struct {
 	Addresses []string // instead of Address: several of Device, of which the first to connect is used
 }
 
+// BrowserMayAsk reports whether a browser sends a request of the join protocol over a link. A server relays only between
+// members, so that is a request to a server, or a join request to a device that is already connected.
+func BrowserMayAsk(to Target, raw []byte) bool {
+	ask := &JoinAsk{}
+	if Unmarshal(raw, ask) != nil {
+		return false
+	}
+	isForServer := ask.GetServe() != nil || ask.GetAccountFile() != nil
+	needsNoDial := to.Address == "" && len(to.Addresses) == 0
+	return isForServer || ask.GetRequest() != nil && needsNoDial
+}
+
 // PunchRequestMs is how long a request for a hole punch is answered. It exceeds the longest interval at which an awake
 // device reads the DHT.
 const PunchRequestMs = 6 * 60_000

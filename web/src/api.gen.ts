@@ -3128,6 +3128,8 @@ export interface components {
             /** @description The code of the device that the user has confirmed, until its link expires. */
             confirmed_code?: string;
             devices: components["schemas"]["Device"][];
+            /** @description The move to this device, from when the old one has connected until it is revoked. */
+            incoming_move?: components["schemas"]["Move"];
             /** Format: date-time */
             link_until?: string;
             move?: components["schemas"]["Move"];
@@ -3973,6 +3975,8 @@ export interface components {
         Move: {
             /** @description The new one. */
             device: string;
+            /** @description Only on the old one: the titles of the chats that the user is no longer in, and that have disappearing messages. These do not move. */
+            disappearing?: string[];
             /** @description The new device has revoked this one. */
             done?: boolean;
             /** @description The user has asked for the revocation of this device. */
@@ -3981,6 +3985,8 @@ export interface components {
             has_words?: boolean;
             /** @description The two are connected, which every step needs. */
             linked?: boolean;
+            /** @description Only on the old one: the titles of the chats for which it has made invite links. These stop working. */
+            open_links?: string[];
             waits?: components["schemas"]["MoveWait"][];
         };
         MoveHomeChatInputBody: {
@@ -3991,8 +3997,15 @@ export interface components {
         };
         MoveWait: {
             chat: string;
+            /**
+             * Format: int64
+             * @description How many the new device has yet to fetch.
+             */
+            files?: number;
             /** @enum {string} */
-            for: "history" | "unsent" | "vote";
+            for: "space" | "history" | "files" | "unsent" | "vote" | "members";
+            /** @description With members: some of the names. One of them has to open DeMes. */
+            people?: string[];
             title: string;
         };
         Network: {

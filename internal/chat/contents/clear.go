@@ -72,6 +72,7 @@ func (c *Contents) DeleteHere(id demes.EventID) error {
 	if c.isOnlyReadableHere(e) {
 		return errNotSent
 	}
+	c.localErasures++
 	c.deleteLocally(e)
 	c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	return nil
@@ -132,11 +133,27 @@ func (c *Contents) Clear() error {
 			c.eraseUnsent(item.Seq, dropped)
 		}
 	}
-	c.cleared = cleared{upTo: c.facts.State().Head.Index, position: c.facts.State().Position, next: 1}
+	c.setCleared(c.facts.State().Head.Index, c.facts.State().Position)
+	return nil
+}
+
+// ClearUpTo clears the history up to a log index and its message position, as the user has on another device. It does
+// nothing if the log is shorter.
+func (c *Contents) ClearUpTo(index, position uint64) {
+	if c.cleared.upTo < index && index <= c.facts.State().Head.Index {
+		c.setCleared(index, position)
+	}
+}
+
+// LocalErasures returns how often the user has deleted or cleared on this device only, since the chat was opened.
+func (c *Contents) LocalErasures() uint64 { return c.localErasures }
+
+func (c *Contents) setCleared(index, position uint64) {
+	c.localErasures++
+	c.cleared = cleared{upTo: index, position: position, next: 1}
 	c.saveCleared()
 	c.out.Notify(session.Notice{Kind: session.NoticeCleared})
 	c.out.Notify(session.Notice{Kind: session.NoticeChanges})
-	return nil
 }
 
 // ClearAt returns the time to erase the next batch of messages after the user has cleared the history, in

@@ -53,6 +53,8 @@ type Contents struct {
 	cleared     cleared
 	healing     healing
 
+	localErasures uint64 // see LocalErasures
+
 	hasAmends    bool                       // some event of the chat amends another
 	edited       map[demes.EventID]version  // by message: its latest edit that has settled in this turn
 	certAccounts map[string]demes.AccountID // cache of verified certificates

@@ -42,6 +42,9 @@ func IsErasedHere(plain []byte) bool {
 	return isTombstone(plain, dropped) || isTombstone(plain, expired)
 }
 
+// IsDeletedHere reports whether the user has deleted a stored content on this device only.
+func IsDeletedHere(plain []byte) bool { return isTombstone(plain, dropped) }
+
 // isTombstone reports whether a stored content (plain) equals the given one-byte tombstone (mark).
 func isTombstone(plain, mark []byte) bool { return len(plain) == 1 && plain[0] == mark[0] }
 

@@ -126,3 +126,6 @@ func (c *Contents) Unopened() Span {
 	}
 	return c.fetcher.missing().union(Span{c.waitingFrom, c.facts.State().Head.Index})
 }
+
+// IsFetching reports whether committed events wait for keys, or for a plaintext that a connected member may supply.
+func (c *Contents) IsFetching() bool { return c.waitingFrom != 0 || !c.fetcher.noKeys.Empty() }

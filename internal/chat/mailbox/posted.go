@@ -102,6 +102,14 @@ func (m *Mailbox) recordOrderPosted(l *letter) {
 	k.changed = true
 }
 
+// PostedIndex returns up to which index the mailbox's readers can get the order without this device; 0 if it is off.
+func (m *Mailbox) PostedIndex() uint64 {
+	if !m.IsOn() {
+		return 0
+	}
+	return m.stored.Order
+}
+
 // unmarkOrder records that the relays may lack the order after an index, or hold another.
 func (m *Mailbox) unmarkOrder(after uint64) {
 	k := &m.stored

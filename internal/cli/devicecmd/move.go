@@ -2,6 +2,8 @@ package devicecmd
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +17,7 @@ import (
 const movePath = "/account/move"
 
 var moveWaits = map[demes.MoveWaitCause]string{
+	demes.MoveWaitsForSpace:   "the new device needs more free space",
 	demes.MoveWaitsForHistory: "the new device does not have all of it yet",
 	demes.MoveWaitsForUnsent:  "something is not sent yet",
 	demes.MoveWaitsForVote:    "this device still has the only vote",
@@ -60,6 +63,10 @@ and this device's only votes, and ends by revoking this device.
 			t.PrintResultTable(devices.Move, describeMove(devices.Move))
 			return nil
 		}
+		if incoming := devices.IncomingMove; incoming != nil {
+			t.PrintResultTable(incoming, describeIncomingMove(incoming))
+			return nil
+		}
 		body, err := t.CurrentPassphrase(ctx, "passphrase")
 		if err != nil {
 			return err
@@ -84,9 +91,36 @@ func describeMove(v *demes.MoveView) [][]string {
 	case !v.HasWords || len(v.Waits) > 0:
 		state = "under way"
 	}
-	rows := [][]string{{"move", state}}
+	return append([][]string{{"move", state}}, describeChats(v)...)
+}
+
+func describeIncomingMove(v *demes.MoveView) [][]string {
+	state := "ready; on the old device: demes device move --finish"
+	if !v.Linked || len(v.Waits) > 0 {
+		state = "under way to this device; keep both running"
+	}
+	return append([][]string{{"move", state}}, describeChats(v)...)
+}
+
+func describeChats(v *demes.MoveView) (rows [][]string) {
 	for _, wait := range v.Waits {
-		rows = append(rows, []string{console.Plain(wait.Title), moveWaits[wait.For]})
+		rows = append(rows, []string{console.Plain(wait.Title), describeWait(wait)})
+	}
+	for _, title := range v.OpenLinks {
+		rows = append(rows, []string{console.Plain(title), "the invite links that you made on this device will stop working"})
+	}
+	for _, title := range v.Disappearing {
+		rows = append(rows, []string{console.Plain(title), "you are no longer in it, so its disappearing messages do not move"})
 	}
 	return rows
+}
+
+func describeWait(wait demes.MoveWait) string {
+	switch wait.For {
+	case demes.MoveWaitsForFiles:
+		return fmt.Sprintf("files left to copy: %d", wait.Files)
+	case demes.MoveWaitsForMembers:
+		return "one of these has to open DeMes: " + console.Plain(strings.Join(wait.People, ", "))
+	}
+	return moveWaits[wait.For]
 }

@@ -323,5 +323,5 @@ func whoHas(chat demes.ChatView, v demes.ImportView) string {
 	if v.Message != "" {
 		return "The members get it"
 	}
-	return "Only this device has it. To change that: demes chat imports share " + wording.Short(v.ID)
+	return "Only you have it. To change that: demes chat imports share " + wording.Short(v.ID)
 }

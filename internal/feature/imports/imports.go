@@ -284,15 +284,20 @@ func (im *Imports) DeleteImport(ctx context.Context, chat demes.ChatID, id strin
 	if err != nil || one.own == nil {
 		return err
 	}
-	if err := im.local.remove(chat, func(f file) bool { return f.ID == one.own.ID }); err != nil {
-		return err
-	}
-	return im.deleteIndexes(chat, func(other string) bool { return other == id })
+	return im.removeLocal(chat, append(one.copies, one.own.ID))
 }
 
-// ForgetImports deletes this device's copies of all histories that the user imported into chat from other
-// messengers.
+// ForgetImports deletes all that this device stores about the imports of a deleted chat.
 func (im *Imports) ForgetImports(chat demes.ChatID) error {
+	if err := im.ClearImports(chat); err != nil || len(im.DroppedImports(chat)) == 0 {
+		return err
+	}
+	return im.store.SetValue(droppedValue.Of(chat), nil)
+}
+
+// ClearImports deletes this device's copies of all histories that the user imported into chat from other
+// messengers.
+func (im *Imports) ClearImports(chat demes.ChatID) error {
 	if im.local == nil {
 		return nil
 	}

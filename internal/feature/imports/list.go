@@ -21,6 +21,7 @@ type item struct {
 	demes.ImportView
 	manifest parse.Manifest // empty if it cannot be read
 	own      *file          // the local file; nil: the import exists only in a message
+	copies   []demes.Hash   // further local files with the same content, from other devices of the user
 	isHere   bool
 	byMail   bool  // it is on its way through the mailbox
 	size     int64 // of a shared import's file
@@ -76,7 +77,12 @@ func (im *Imports) list(ctx context.Context, chat demes.ChatID) (all []item, err
 		})
 		if same < 0 {
 			all = append(all, one)
-		} else if all[same].Message == "" {
+			continue
+		}
+		if one.own != nil {
+			all[same].copies = append(all[same].copies, one.own.ID)
+		}
+		if all[same].Message == "" {
 			all[same].Message, all[same].age = one.Message, one.age
 		}
 	}
@@ -88,8 +94,11 @@ func (im *Imports) list(ctx context.Context, chat demes.ChatID) (all []item, err
 func (im *Imports) saveMessageIDs(all []item) error {
 	for _, one := range all {
 		// The id is missing if an earlier release or another of the user's devices shared the history.
-		if one.own != nil && one.Message != "" && one.own.Message == "" {
-			if err := im.local.setMessageID(one.own.ID, one.Message); err != nil {
+		if one.own == nil || one.Message == "" || one.own.Message != "" {
+			continue
+		}
+		for _, id := range append(one.copies, one.own.ID) {
+			if err := im.local.setMessageID(id, one.Message); err != nil {
 				return err
 			}
 		}

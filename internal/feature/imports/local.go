@@ -173,6 +173,8 @@ func (s *localStore) remove(chat demes.ChatID, which func(file) bool) error {
 	before := s.files
 	var err error
 	if slices.ContainsFunc(before, goes) {
+		gone := slices.DeleteFunc(slices.Clone(before), func(f file) bool { return !goes(f) })
+		_ = s.addDropped(chat, idsOf(gone)) // a full disk must not prevent the deletion
 		err = s.save(slices.DeleteFunc(slices.Clone(before), goes))
 	}
 	s.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"sync"
 	"time"
 
@@ -182,6 +183,26 @@ func (s *Scheduler) Reschedule(ctx context.Context, id demes.ChatID, message str
 		}
 		return cmp.Or(feature.CheckText(l.Text), s.checkTime(*at))
 	})
+}
+
+// InheritScheduled makes this device the sender of the scheduled messages of another, in all chats.
+func (s *Scheduler) InheritScheduled(ctx context.Context, from demes.DeviceID) error {
+	for _, id := range s.cfg.All() {
+		all, _ := s.Scheduled(ctx, id) // the messages of a chat that cannot be read show as orphans later
+		for _, m := range all {
+			_, err := s.editAndWake(ctx, id, m.ID, func(c *chat.Chat, _ preferences.Preferences, l *preferences.Later) error {
+				if l.Device != from.String() || !isWaiting(c, m.ID, *l) {
+					return errUnknown
+				}
+				l.Device = c.Facts().Self().String()
+				return nil
+			})
+			if err != nil && !errors.Is(err, errUnknown) {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // isWaiting reports whether a scheduled message exists, and was neither sent nor cancelled.

@@ -55,7 +55,7 @@ func (d *Drive) announceLoop() {
 		d.notifyCopiesChanged()
 		if d.Keeper || d.IsShortLived || time.Since(savedAt) > saveInterval {
 			savedAt = time.Now()
-			d.saveState()
+			d.SaveState()
 		}
 		chats := d.Network.Chats()
 		maps.DeleteFunc(announcers, func(chat demes.ChatID, _ *announcer) bool { return !slices.Contains(chats, chat) })

@@ -64,15 +64,20 @@ func (j job) canAdd(f *file) bool {
 	if !fits || f.badPeers[j.from.device] {
 		return false
 	}
-	return j.drive.holds(j.from, f.id) && f.isIn(j.from.chat)
+	return j.drive.isHolder(j.from, f) && f.isIn(j.from.chat)
 }
 
 // holderOf returns a connected member that holds f, or the zero source if none is known. d.mu must be held.
 func (d *Drive) holderOf(f *file) source {
-	if all := d.sourcesOf(f); len(all) > 0 && d.holds(all[0], f.id) {
+	if all := d.sourcesOf(f); len(all) > 0 && d.isHolder(all[0], f) {
 		return all[0]
 	}
 	return source{}
+}
+
+// isHolder reports whether a peer or the account's old device is known to hold f. d.mu must be held.
+func (d *Drive) isHolder(by source, f *file) bool {
+	return d.holds(by, f.id) || f.isInherited() && by == f.predecessor
 }
 
 // setBatched marks the files of a batch as in flight or finished. It does nothing for a job of one file.

@@ -24,8 +24,10 @@ func (d *Drive) holdingOf(by source) *holding {
 }
 
 // holds reports whether a peer is known to hold a file. d.mu must be held.
-func (d *Drive) holds(by source, id demes.Hash) bool {
-	h := d.others[by]
+func (d *Drive) holds(by source, id demes.Hash) bool { return d.others[by].has(id) }
+
+// has reports whether a file is announced or assumed. h may be nil.
+func (h *holding) has(id demes.Hash) bool {
 	return h != nil && (h.held.rows[id] == isStored || h.assumed[id])
 }
 
@@ -217,6 +219,5 @@ func (d *Drive) pruneFormerMembers(chats map[demes.ChatID]Chat) {
 
 // hasHeld reports whether a peer holds a file, or did when it left. d.mu must be held.
 func (d *Drive) hasHeld(by source, id demes.Hash) bool {
-	h := d.former[by]
-	return d.holds(by, id) || h != nil && h.held.rows[id] == isStored
+	return d.holds(by, id) || d.former[by].has(id)
 }

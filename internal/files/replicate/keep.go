@@ -166,9 +166,9 @@ func (d *Drive) filesToFetch(now time.Time) (out []*file) {
 }
 
 // shouldReplicate reports whether this device should fetch f although the user has not opened it: this device is a
-// keeper, f is small, or f has too few copies and this device is next in line. d.mu must be held.
+// keeper, f is small or inherited, or f has too few copies and this device is next in line. d.mu must be held.
 func (d *Drive) shouldReplicate(f *file, chats map[demes.ChatID]Chat, now time.Time) bool {
-	if f.size <= d.Limits.Small || d.Keeper {
+	if f.size <= d.Limits.Small || d.Keeper || f.isInherited() {
 		return true
 	}
 	if now.Before(f.since.Add(d.Limits.AnnounceGrace)) {
@@ -274,7 +274,13 @@ func authorOf(m Message) Message {
 // be held.
 func (d *Drive) fitsQuota(f *file, used usage, free int64) bool {
 	l := d.Limits
-	if used.total+f.size > l.Total || free-f.size < l.MinFree {
+	exceedsTotal := used.total+f.size > l.Total
+	switch {
+	case free-f.size < l.MinFree:
+		return false
+	case f.isInherited():
+		return !exceedsTotal || !l.Strict // like a file that the user opens
+	case exceedsTotal:
 		return false
 	}
 	for m := range f.sent {

@@ -164,7 +164,7 @@ func (d *Drive) RecordReceipt(chat demes.ChatID, from demes.DeviceID, holds, lac
 	}
 	d.mu.Unlock()
 	if changed {
-		d.saveState()
+		d.SaveState()
 	}
 }
 

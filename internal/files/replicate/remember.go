@@ -19,8 +19,8 @@ type Store interface {
 	SaveFileState(chat demes.ChatID, known []byte) error
 }
 
-// saveState persists the replication state of the chats that have changed, and logs failures.
-func (d *Drive) saveState() {
+// SaveState persists the replication state of the chats that have changed, and logs failures.
+func (d *Drive) SaveState() {
 	d.mu.Lock()
 	known := map[demes.ChatID][]byte{}
 	for chat := range d.unsaved {

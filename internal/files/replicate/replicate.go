@@ -20,6 +20,7 @@
 //	remember.go  persisting the peers' lists across restarts
 //	mail.go      small files that travel in letters
 //	owed.go      files of messages that are deleted on this device only
+//	move.go      what an account's new device fetches from its old one
 //	waits.go     what a file waits for
 //	reader.go    reading a file while it is being fetched
 package replicate
@@ -103,6 +104,8 @@ type Config struct {
 	Confirm func(chat demes.ChatID, part *wire.ConfirmAsk) (*wire.Confirmation, error)
 	// ServeTrace handles a device's request for the delivery trace of a message, on such a stream. It may be nil.
 	ServeTrace func(from demes.DeviceID, chat demes.ChatID, ask *wire.JourneyAsk, with wire.Exchange) error
+	// Mover serves the device to which the account moves. It may be nil.
+	Mover Mover
 }
 
 // Drive stores, fetches and serves the files of all chats of a profile. It is safe for concurrent use.
@@ -151,6 +154,7 @@ type file struct {
 	batched          bool                    // it is being requested in a batch, or written from a letter
 	alone            bool                    // it was tried in a batch, and is fetched individually from then on
 	reading          int                     // the chunk that the user is reading: the following chunks are fetched first
+	predecessor      source                  // the account's old device, if the file is to move from there
 	retryAt          int64                   // Unix ms before which it is not fetched in the background
 }
 
@@ -200,7 +204,7 @@ func (d *Drive) Close() error {
 	d.mu.Unlock()
 	d.cancel()
 	d.work.Wait()
-	d.saveState()
+	d.SaveState()
 	return d.Blobs.Close()
 }
 

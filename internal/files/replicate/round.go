@@ -116,6 +116,10 @@ func (r *round) stop() {
 func (d *Drive) sourcesOf(f *file) []source {
 	var first, others []source
 	seen := map[demes.DeviceID]bool{}
+	if old := f.predecessor.device; f.isInherited() && d.Network.IsUp(old) && !f.badPeers[old] {
+		seen[old] = true
+		first = append(first, f.predecessor)
+	}
 	for m := range f.sent {
 		mayAsk := d.sourceFilter(m.Chat, f)
 		for device := range d.Network.Chat(m.Chat).Peers {

@@ -74,7 +74,11 @@ func (d *Drive) handleRequest(from demes.DeviceID, s *stream) error {
 		return err
 	}
 	chat := demes.ChatID(wire.HashOf(ask.GetChat()))
-	if _, in := d.Network.Chat(chat).Peers[from]; !in {
+	if fetch := ask.GetMove(); fetch != nil && d.Mover != nil {
+		return d.serveMoved(from, chat, fetch, s)
+	}
+	isSuccessor := d.Mover != nil && d.Mover.IsSuccessor(from)
+	if _, in := d.Network.Chat(chat).Peers[from]; !in && !isSuccessor {
 		return fmt.Errorf("a file of a chat that %s is not in: %w", from.Short(), wire.ErrInvalid)
 	}
 	if held := ask.GetHeld(); held != nil {

@@ -642,6 +642,7 @@ schema = {
     [3] = { name = "names", form = "message", encoding = 2, repeated = true, inner = "device_name" },
     [20] = { name = "move_ask", form = "message", encoding = 2, inner = "move_ask" },
     [21] = { name = "move_answer", form = "message", encoding = 2, inner = "move_answer" },
+    [22] = { name = "import_offer", form = "message", encoding = 2, inner = "import_offer" },
   },
   ["account_sync"] = {
     [1] = { name = "consent", form = "size", encoding = 2, repeated = true },
@@ -753,6 +754,10 @@ schema = {
   ["chat"] = {
     [1] = { name = "id", form = "hash", encoding = 2 },
     [2] = { name = "position", form = "uint", encoding = 0 },
+    [3] = { name = "is_closed", form = "bool", encoding = 0 },
+    [4] = { name = "manifest", form = "size", encoding = 2 },
+    [5] = { name = "preferences", form = "size", encoding = 2 },
+    [6] = { name = "wait", form = "message", encoding = 2, inner = "move_wait" },
   },
   ["confirm_ask"] = {
     [1] = { name = "after", form = "message", encoding = 2, inner = "head" },
@@ -908,6 +913,7 @@ schema = {
     [303] = { name = "held_changes", form = "message", encoding = 2, inner = "list_changes" },
     [304] = { name = "wanted_changes", form = "message", encoding = 2, inner = "list_changes" },
     [305] = { name = "small_files", form = "size", encoding = 2, repeated = true },
+    [306] = { name = "move", form = "message", encoding = 2, inner = "move_fetch" },
   },
   ["file_wanted"] = {
     [1] = { name = "id", form = "hash", encoding = 2 },
@@ -1068,6 +1074,13 @@ schema = {
     [4] = { name = "host", form = "id", encoding = 2 },
     [5] = { name = "head", form = "message", encoding = 2, inner = "head" },
     [6] = { name = "watched", form = "bool", encoding = 0 },
+  },
+  ["import"] = {
+    [1] = { name = "chat", form = "id", encoding = 2 },
+    [2] = { name = "id", form = "hash", encoding = 2 },
+  },
+  ["import_offer"] = {
+    [1] = { name = "imports", form = "message", encoding = 2, repeated = true, inner = "import" },
   },
   ["instant"] = {
     [1] = { name = "ms", form = "int", encoding = 0 },
@@ -1253,7 +1266,7 @@ schema = {
     [14] = { name = "since_epoch", form = "uint", encoding = 0 },
   },
   ["move_answer"] = {
-    [1] = { name = "chats", form = "size", encoding = 2, repeated = true },
+    [2] = { name = "progress", form = "message", encoding = 2, repeated = true, inner = "chat" },
   },
   ["move_ask"] = {
     [1] = { name = "seed", form = "size", encoding = 2 },
@@ -1261,6 +1274,17 @@ schema = {
     [3] = { name = "finish", form = "bool", encoding = 0 },
     [4] = { name = "words_saved", form = "bool", encoding = 0 },
     [5] = { name = "stores_account_file", form = "bool", encoding = 0 },
+  },
+  ["move_fetch"] = {
+    [1] = { name = "copy", form = "bool", encoding = 0 },
+    [2] = { name = "import", form = "size", encoding = 2 },
+    [3] = { name = "value", form = "size", encoding = 2 },
+  },
+  ["move_wait"] = {
+    [1] = { name = "title", form = "size", encoding = 2 },
+    [2] = { name = "cause", form = "size", encoding = 2 },
+    [3] = { name = "files", form = "uint", encoding = 0 },
+    [4] = { name = "people", form = "size", encoding = 2, repeated = true },
   },
   ["origin"] = {
     [1] = { name = "state", form = "message", encoding = 2, inner = "state" },

@@ -140,6 +140,7 @@ func (j *join) runReturn(ctx context.Context, slots chan struct{}, one profile.R
 			seek()
 		}
 		all := j.dialable().targets(j.joins.cfg.Profile.Device, profile.MaxReturnContacts*wire.MaxAddresses)
+		all = j.preferOwnLinks(all)
 		if rounds := slices.Collect(slices.Chunk(all, maxTargets)); len(rounds) > 0 {
 			j.targets = rounds[n%len(rounds)]
 		}
@@ -169,6 +170,20 @@ func (j *join) runReturn(ctx context.Context, slots chan struct{}, one profile.R
 		return
 	}
 	j.joins.removeReturn(one.Chat)
+}
+
+// preferOwnLinks puts the user's devices that are connected through another chat first, without their addresses. A
+// browser can neither dial nor be dialled.
+func (j *join) preferOwnLinks(targets []wire.Target) []wire.Target {
+	var linked []wire.Target
+	for _, c := range j.currentContacts() {
+		isOwn := !j.offered && c.GetName() == "" && !c.GetKeeper()
+		if isOwn && j.joins.cfg.Chats.IsConnected(wire.Device(c.GetDevice())) {
+			linked = append(linked, wire.Target{Device: c.GetDevice()})
+			targets = slices.DeleteFunc(targets, func(t wire.Target) bool { return slices.Equal(t.Device, c.GetDevice()) })
+		}
+	}
+	return append(linked, targets...)
 }
 
 // prepareReturn signs the request to rejoin a chat, and reports whether it can also be sent by mail.

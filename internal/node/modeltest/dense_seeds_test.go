@@ -32,6 +32,7 @@ func playDense(t *testing.T, seed uint64, story func(*testing.T) *denseWorld) (f
 		w := story(t)
 		if w.settleDebts() {
 			w.judgeQuiet()
+			w.judgeSuccession()
 		}
 		findings = w.findings
 		if os.Getenv("DEMES_TRACE") != "" {
@@ -45,15 +46,16 @@ func playDense(t *testing.T, seed uint64, story func(*testing.T) *denseWorld) (f
 type denseDraws struct {
 	deeds   int // the first so many of drawnDeeds
 	mishaps bool
+	moves   bool // it ends with a move and a restore
 }
 
-var allDraws = denseDraws{deeds: len(drawnDeeds), mishaps: true}
+var allDraws = denseDraws{deeds: len(drawnDeeds), mishaps: true, moves: true}
 
 // playDenseSeed draws and plays the world of a seed.
 func playDenseSeed(t *testing.T, seed uint64, draws denseDraws, bugs planted.Bugs) (findings []string) {
 	return playDense(t, seed, func(t *testing.T) *denseWorld {
 		w := drawDenseWorld(t, seed, bugs)
-		w.deeds, w.hasMishaps = draws.deeds, draws.mishaps
+		w.deeds, w.hasMishaps, w.endsWithMove = draws.deeds, draws.mishaps, draws.moves
 		visits := denseVisits
 		if episode := []func() agenda{w.holiday, w.nap, nil, nil}[seed/2%4]; episode != nil {
 			before := w.IntN(8)

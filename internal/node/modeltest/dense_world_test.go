@@ -22,6 +22,7 @@ import (
 //	dense_owed_test.go    what is owed at which visit, and what is not owed
 //	dense_out_test.go     what those who are out can read and write
 //	dense_signs_test.go   whether the signs are true
+//	dense_same_test.go    whether a move and a restore keep all that a person sees
 type denseWorld struct {
 	*mailWorld
 	visitors   []*visitor // the founder first
@@ -37,6 +38,7 @@ type denseWorld struct {
 
 	deeds           int      // how many of the drawnDeeds it draws
 	hasMishaps      bool     // it draws them
+	endsWithMove    bool     // see judgeSuccession
 	historySwitches []decree // on and off in turns
 	postingClosed   *decree  // nil: everybody may post
 }

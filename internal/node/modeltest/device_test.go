@@ -168,9 +168,7 @@ func (t deviceTransport) Addresses() []string {
 }
 
 func (t deviceTransport) Join(ctx context.Context, to wire.Target, raw []byte) ([]byte, demes.DeviceID, error) {
-	ask := &wire.JoinAsk{}
-	isForServer := wire.Unmarshal(raw, ask) == nil && (ask.GetServe() != nil || ask.GetAccountFile() != nil)
-	if t.device.isBrowser() && t.device.world.mail.joinsByMail && !isForServer {
+	if t.device.isBrowser() && t.device.world.mail.joinsByMail && !wire.BrowserMayAsk(to, raw) {
 		return nil, demes.DeviceID{}, errors.New("the browser app joins only by mail")
 	}
 	return t.slowStreams.Join(ctx, to, raw)

@@ -11,12 +11,6 @@ import (
 	"github.com/demes-chat/demes/internal/node"
 )
 
-func (f *familyWorld) moveOf(p *phone) *demes.MoveView {
-	devices, err := p.Devices(ctx)
-	f.must(err)
-	return devices.Move
-}
-
 func (f *familyWorld) hasWords(p *phone) (has bool) {
 	f.visit(p, func() {
 		account, err := p.Account(ctx)
@@ -37,12 +31,12 @@ func (f *familyWorld) moveToNewPhone(old *phone) (*phone, []demes.MoveWait) {
 	f.followPushes()
 	var waits []demes.MoveWait
 	f.together(old, p, func() {
-		f.await(time.Minute, func() bool { v := f.moveOf(old); return v.HasWords && len(v.Waits) == 0 })
-		waits = f.moveOf(old).Waits
+		f.await(time.Minute, func() bool { v := f.moveOf(old.visitor); return v.HasWords && len(v.Waits) == 0 })
+		waits = f.moveOf(old.visitor).Waits
 		f.must(old.FinishMove())
-		f.await(time.Minute, func() bool { return f.moveOf(old).Done })
-		if !f.moveOf(old).Done {
-			f.fatalf("the move does not end: %+v", f.moveOf(old))
+		f.await(time.Minute, func() bool { return f.moveOf(old.visitor).Done })
+		if !f.moveOf(old.visitor).Done {
+			f.fatalf("the move does not end: %+v", f.moveOf(old.visitor))
 		}
 	})
 	old.isLost = true

@@ -48,7 +48,7 @@ type mailSetup struct {
 	hasServer     bool   // installed devices connect to it
 	linksBrowsers bool   // browsers connect too, as they do through a server
 	bySetupLink   bool   // that is how the group gets its server
-	joinsByMail   bool   // a browser sends no request over a link but to a server, like the real app
+	joinsByMail   bool   // a browser sends only those requests over a link that the real app does
 }
 
 func (d *device) isBrowser() bool {

@@ -1,15 +1,20 @@
 // Package move moves an account to a new device (spec/members.md#moving). The new device is first added like any other.
-// Once the two have a link, the old one passes the seed and its only votes, and at last has itself revoked.
+// Once the two have a link, the old one passes the seed and its only votes. The new one fetches what only the old one
+// has, and at last revokes it. Unshared imports travel that way between any two devices of an account (imports.go).
 //
 //	old device: Mover.Review ─ MoveAsk ──▶ Mover.Review: new device
 //	                         ◀─ MoveAnswer ─
+//	            Mover.Serve  ◀─ MoveFetch ─ heir
 package move
 
 import (
 	"context"
+	"errors"
+	"io"
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/profile"
@@ -23,14 +28,16 @@ var errNoMove = demes.Problem(demes.CodeWrongPhase, "No move is under way", "Beg
 
 var errNoWordsYet = demes.Problem(demes.CodeWrongPhase, "The new device does not have your 24 words yet", "Keep DeMes open on both devices.")
 
+var errMayNotFetch = errors.New("the device may not fetch this")
+
 // Node gives the Mover access to the node.
 type Node interface {
-	Chats(ctx context.Context) ([]demes.ChatView, error)
-	Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error
 	RevokeDevice(ctx context.Context, device demes.DeviceID) error
 	// IsRevoked reports whether the account has revoked a device.
 	IsRevoked(demes.DeviceID) bool
 	IsUp(demes.DeviceID) bool
+	// LinkedOwnDevices returns the account's other devices that are connected, and not revoked.
+	LinkedOwnDevices() []demes.DeviceID
 	Send(to demes.DeviceID, news *wire.AccountNews)
 	// StoresAccountFile and AdoptAccountFile carry the user's consent to the file at a server.
 	StoresAccountFile() bool
@@ -42,7 +49,9 @@ type Config struct {
 	Values    profile.Values
 	Me        *profile.Profile
 	Node      Node
-	OnChanged func() // the view may have changed
+	Chats     Chats
+	OnChanged func()                // the view may have changed
+	OnActive  func(context.Context) // the result of IsActive has changed
 	Log       *slog.Logger
 }
 
@@ -56,21 +65,52 @@ type record struct {
 
 // Mover does both sides of a move. It is safe for concurrent use.
 type Mover struct {
-	cfg Config
+	cfg      Config
+	heir     *heir
+	imports  *importSync
+	incoming incoming
+	work     *workers
+	isActive atomic.Bool
 
-	mu     sync.Mutex
-	record record
-	answer *wire.MoveAnswer                 // the new device's last; nil: none since the start
-	asks   map[demes.DeviceID]*wire.MoveAsk // that wait for the next review
+	mu        sync.Mutex
+	record    record
+	progress  map[demes.ChatID]*wire.MoveAnswer_Chat // in the new device's last answer; nil: none since the start
+	witnessed map[demes.ChatID]bool                  // see isWitnessed
+	asks      map[demes.DeviceID]*wire.MoveAsk       // that wait for the next review
 }
 
 // Open loads the move that is under way, if any. One that cannot be read is dropped.
 func Open(cfg Config) *Mover {
-	m := &Mover{cfg: cfg, asks: map[demes.DeviceID]*wire.MoveAsk{}}
+	m := &Mover{cfg: cfg, work: newWorkers(), witnessed: map[demes.ChatID]bool{}, asks: map[demes.DeviceID]*wire.MoveAsk{}}
+	m.imports = newImportSync(cfg, m.work)
+	m.heir = newHeir(cfg, m.work, m.imports)
 	if err := profile.LoadJSON(cfg.Values, valueMove, &m.record); err != nil {
 		cfg.Log.Warn("a move to a new device cannot be read", "err", err)
 	}
 	return m
+}
+
+// Close stops fetching. Review must not run any more.
+func (m *Mover) Close() { m.work.close() }
+
+// IsSuccessor reports whether the account is moving from this device to d.
+func (m *Mover) IsSuccessor(d demes.DeviceID) bool {
+	now, _ := m.snapshot()
+	return now.To == d && !m.cfg.Node.IsRevoked(d)
+}
+
+// IsActive reports whether this device is connected to the other one of a move, which needs both to stay open.
+func (m *Mover) IsActive() bool { return m.isActive.Load() }
+
+// Serve writes what a device requests of a chat. The successor may have anything, and the account's other devices imports.
+func (m *Mover) Serve(ctx context.Context, from demes.DeviceID, id demes.ChatID, fetch *wire.MoveFetch, to io.Writer) error {
+	if file := fetch.GetImport(); len(file) > 0 && slices.Contains(m.cfg.Node.LinkedOwnDevices(), from) {
+		return m.cfg.Chats.Write(ctx, id, &wire.MoveFetch{Import: file}, to)
+	}
+	if !m.IsSuccessor(from) {
+		return errMayNotFetch
+	}
+	return m.cfg.Chats.Write(ctx, id, fetch, to)
 }
 
 // set persists a record. m.mu must be held.
@@ -89,7 +129,8 @@ func (m *Mover) set(next record) error {
 func (m *Mover) Begin(link demes.Hash) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.answer = nil
+	m.progress = nil
+	clear(m.witnessed)
 	return m.set(record{Link: link})
 }
 
@@ -121,18 +162,30 @@ func (m *Mover) Finish() error {
 	return m.set(next)
 }
 
-func (m *Mover) snapshot() (record, *wire.MoveAnswer) {
+func (m *Mover) snapshot() (record, map[demes.ChatID]*wire.MoveAnswer_Chat) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.record, m.answer
+	return m.record, m.progress
+}
+
+// IsForMover reports whether news is for Step.
+func IsForMover(news *wire.AccountNews) bool {
+	return news.GetMoveAsk() != nil || news.GetMoveAnswer() != nil || news.GetImportOffer() != nil
 }
 
 // Step queues what a peer has sent. It does not block, and reports whether a review should follow.
 func (m *Mover) Step(from demes.DeviceID, news *wire.AccountNews) (isUrgent bool) {
+	if offer := news.GetImportOffer(); offer != nil {
+		m.imports.queue(from, offer)
+		return false
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if answer := news.GetMoveAnswer(); answer != nil && from == m.record.To {
-		m.answer = answer
+		m.progress = map[demes.ChatID]*wire.MoveAnswer_Chat{} // a new map, because snapshots share it
+		for _, one := range answer.GetProgress() {
+			m.progress[chatOf(one.GetId())] = one
+		}
 	}
 	ask := news.GetMoveAsk()
 	if !m.cfg.Me.IsSeed(ask.GetSeed()) { // which only a device of this account has
@@ -148,9 +201,11 @@ func (m *Mover) Review(ctx context.Context) {
 	asks := m.asks
 	m.asks = map[demes.DeviceID]*wire.MoveAsk{}
 	m.mu.Unlock()
+	defer m.updateActive(ctx)
 	if m.cfg.Node.IsRevoked(m.cfg.Me.Device) {
 		return
 	}
+	m.imports.review()
 	for from, ask := range asks {
 		if err := m.receive(ctx, from, ask); err != nil {
 			m.cfg.Log.Warn("the move from another device does not go on", "from", from.Short(), "err", err)
@@ -161,16 +216,29 @@ func (m *Mover) Review(ctx context.Context) {
 	}
 }
 
+// updateActive recomputes IsActive, and reports its changes and those of the incoming move.
+func (m *Mover) updateActive(ctx context.Context) {
+	if m.incoming.update(m.cfg.Node) {
+		m.cfg.OnChanged()
+	}
+	now, _ := m.snapshot()
+	isSending := !now.To.IsZero() && m.cfg.Node.IsUp(now.To) && !m.cfg.Node.IsRevoked(m.cfg.Me.Device)
+	isActive := isSending || m.incoming.isLinked()
+	if m.isActive.Swap(isActive) != isActive {
+		m.cfg.OnActive(ctx)
+	}
+}
+
 // send is the old device's side.
 func (m *Mover) send(ctx context.Context) error {
-	now, answer := m.snapshot()
+	now, progress := m.snapshot()
 	if now.To.IsZero() {
 		return nil
 	}
 	if m.cfg.Node.IsRevoked(now.To) {
 		return m.Cancel()
 	}
-	if answer != nil && !now.HasWords {
+	if progress != nil && !now.HasWords {
 		if err := m.recordHasWords(now); err != nil {
 			return err
 		}
@@ -178,7 +246,7 @@ func (m *Mover) send(ctx context.Context) error {
 	if !m.cfg.Node.IsUp(now.To) {
 		return nil
 	}
-	chats, err := m.liveChats(ctx)
+	chats, err := m.cfg.Chats.List(ctx)
 	if err != nil {
 		return err
 	}
@@ -187,11 +255,14 @@ func (m *Mover) send(ctx context.Context) error {
 		return err
 	}
 	ask := &wire.MoveAsk{Seed: m.cfg.Me.Seed(), WordsSaved: account.WordsSaved, StoresAccountFile: m.cfg.Node.StoresAccountFile(), Finish: now.IsFinishing}
-	for _, v := range chats {
-		id, _ := demes.ParseChatID(v.ID) // the chat wrote it
-		ask.Chats = append(ask.Chats, &wire.MoveAsk_Chat{Id: id[:], Position: v.Position})
-		if m.holdsOnlyVote(v) && !lacks(answer, v) {
-			_ = m.cfg.Node.Handover(ctx, id, &now.To) // the next review retries
+	for _, chat := range chats {
+		manifest := chat.manifestVersion()
+		ask.Chats = append(ask.Chats, &wire.MoveAsk_Chat{
+			Id: chat.Key[:], Position: chat.Position, IsClosed: chat.isClosed(), Manifest: manifest[:],
+			Preferences: chat.Preferences[:], Wait: putWait(m.waitOf(chat, progress[chat.Key])),
+		})
+		if !chat.isClosed() && m.holdsOnlyVote(chat) && progress[chat.Key].GetIsWhole() {
+			_ = m.cfg.Chats.Handover(ctx, chat.Key, &now.To) // the next review retries
 		}
 	}
 	m.cfg.Node.Send(now.To, &wire.AccountNews{MoveAsk: ask})
@@ -220,25 +291,15 @@ func (m *Mover) receive(ctx context.Context, from demes.DeviceID, ask *wire.Move
 		}
 		m.cfg.OnChanged()
 	}
-	if ask.GetFinish() {
-		return m.cfg.Node.RevokeDevice(ctx, from)
+	m.incoming.record(from, m.cfg.Me.Device, ask)
+	if !ask.GetFinish() {
+		m.cfg.Node.Send(from, &wire.AccountNews{MoveAnswer: m.heir.answer(from, ask)})
+		return nil
 	}
-	chats, err := m.liveChats(ctx)
-	if err != nil {
+	if err := m.cfg.Chats.InheritScheduled(ctx, from); err != nil {
 		return err
 	}
-	answer := &wire.MoveAnswer{}
-	for _, wanted := range ask.GetChats() {
-		id := demes.ChatID(wire.HashOf(wanted.GetId())).String()
-		isWhole := func(v demes.ChatView) bool {
-			return v.ID == id && v.History == nil && v.Position >= wanted.GetPosition()
-		}
-		if slices.ContainsFunc(chats, isWhole) {
-			answer.Chats = append(answer.Chats, wanted.GetId())
-		}
-	}
-	m.cfg.Node.Send(from, &wire.AccountNews{MoveAnswer: answer})
-	return nil
+	return m.cfg.Node.RevokeDevice(ctx, from)
 }
 
 // adopt persists the seed last, so that a crash repeats the rest.
@@ -249,51 +310,4 @@ func (m *Mover) adopt(ask *wire.MoveAsk) error {
 		}
 	}
 	return m.cfg.Me.AdoptSeed(ask.GetSeed(), ask.GetWordsSaved())
-}
-
-func (m *Mover) liveChats(ctx context.Context) ([]demes.ChatView, error) {
-	all, err := m.cfg.Node.Chats(ctx)
-	return slices.DeleteFunc(all, func(v demes.ChatView) bool { return v.Phase != demes.PhaseLive }), err
-}
-
-func (m *Mover) holdsOnlyVote(v demes.ChatView) bool {
-	isOtherVoter := func(one demes.MemberView) bool { return one.Council && one.Device != m.cfg.Me.Device.String() }
-	return !slices.ContainsFunc(v.Members, isOtherVoter)
-}
-
-// lacks reports whether the new device has not said that it has all of a chat.
-func lacks(answer *wire.MoveAnswer, v demes.ChatView) bool {
-	return !slices.ContainsFunc(answer.GetChats(), func(id []byte) bool { return demes.ChatID(wire.HashOf(id)).String() == v.ID })
-}
-
-// unsentCauses are those with which a message or file is only on this device.
-var unsentCauses = []demes.StatusCause{demes.StatusUnsent, demes.StatusPosting, demes.StatusFilesLater, demes.StatusFilesTomorrow}
-
-// View returns how far the move from this device is, or nil unless the user has confirmed a device for one.
-func (m *Mover) View(ctx context.Context) (*demes.MoveView, error) {
-	now, answer := m.snapshot()
-	if now.To.IsZero() {
-		return nil, nil
-	}
-	v := &demes.MoveView{Device: now.To.String(), HasWords: now.HasWords, Finishing: now.IsFinishing, Linked: m.cfg.Node.IsUp(now.To)}
-	if m.cfg.Node.IsRevoked(m.cfg.Me.Device) {
-		v.Done = now.IsFinishing
-		return v, nil
-	}
-	chats, err := m.liveChats(ctx)
-	for _, chat := range chats {
-		wait := demes.MoveWait{Chat: chat.ID, Title: chat.Title}
-		switch {
-		case lacks(answer, chat):
-			wait.For = demes.MoveWaitsForHistory
-		case slices.Contains(unsentCauses, chat.StatusCause()):
-			wait.For = demes.MoveWaitsForUnsent
-		case m.holdsOnlyVote(chat):
-			wait.For = demes.MoveWaitsForVote
-		default:
-			continue
-		}
-		v.Waits = append(v.Waits, wait)
-	}
-	return v, err
 }

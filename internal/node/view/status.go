@@ -23,6 +23,7 @@ type situation struct {
 	hasPendingInvite bool
 	hasMessage       bool
 	isMailboxUnread  bool // the members have not heard of it
+	isMoving         bool // see Config.IsMoving
 	offers           Offers
 }
 
@@ -92,7 +93,8 @@ func (s situation) status() *demes.StatusView {
 			status.Lacking = s.lacking
 		}
 		status.ComeBack = rule.cause == demes.StatusInvited && s.offers.NeedsAuthor
-		status.CanClose = slices.Contains(restingCauses, rule.cause) && !status.ComeBack && !s.holdsFile()
+		mustStayOpen := s.holdsFile() || s.isMoving
+		status.CanClose = slices.Contains(restingCauses, rule.cause) && !status.ComeBack && !mustStayOpen
 		status.Expires = rule.cause == demes.StatusUnsent && s.isExpiring
 		return status
 	}
@@ -108,7 +110,7 @@ func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
 		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
 		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], invitesPerson),
 		hasMessage:       len(v.Invited) > 0 && c.HasMessage(), offers: f.cfg.Offers(f.id),
-		isMailboxUnread: !c.Mailbox().IsOn() || c.Mailbox().IsUnannounced(),
+		isMailboxUnread: !c.Mailbox().IsOn() || c.Mailbox().IsUnannounced(), isMoving: f.cfg.IsMoving(),
 	}.status()
 	if !reflect.DeepEqual(v.Status, f.Last().Status) {
 		f.pending.members = true

@@ -54,6 +54,8 @@ type Config struct {
 	Path func(demes.DeviceID) (relay demes.DeviceID, relayed bool)
 	// IsUnreachable reports whether a connection to a device has lately failed although it was online.
 	IsUnreachable func(demes.DeviceID) bool
+	// IsMoving reports whether the account is moving to or from this device, which has to stay open for that.
+	IsMoving func() bool
 	// WakeChats gives every chat a turn, and does not block.
 	WakeChats func()
 	// PersistsCodes stores each chat's epoch code, for a node that starts more often than the keys change.

@@ -6,10 +6,11 @@
 import { writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join as joinPath } from 'node:path'
-import { member, until } from '../fixtures/member.mjs'
+import { until } from '../fixtures/member.mjs'
 import { realNodes } from '../fixtures/nodes.mjs'
 import { say } from '../fixtures/page.mjs'
-import { acceptServer, callsOnChat, freeOrigin, keeperLink, startKeeper } from '../fixtures/webapp/ownServer.mjs'
+import { startLaptop } from '../fixtures/webapp/moving.mjs'
+import { callsOnChat } from '../fixtures/webapp/ownServer.mjs'
 import { button, join } from '../fixtures/webapp/visitor.mjs'
 import { landscape } from './landscape.mjs'
 import { visit } from './phoneVisit.mjs'
@@ -30,14 +31,7 @@ const median = (all, key) => all.map((one) => one[key]).toSorted((a, b) => a - b
 async function startGroup(site) {
   const nodes = await realNodes(process.env.DEMES_BIN, { guests: [], lobby: false })
   process.on('exit', nodes.close)
-  await nodes.kill('alice')
-  const alice = member(await nodes.restart('alice', '--local-mailboxes'))
-  const { id } = await alice.call('POST', '/chats', { title: 'Family' })
-  const [family, origin] = [callsOnChat(alice, id), await freeOrigin()]
-  await startKeeper(nodes, 'box', { origin, link: keeperLink(nodes), site })
-  await acceptServer(family, 'box')
-  await until('the server takes new chats', () => alice.call('PUT', '/home-server', { chat: id, use: true }).then(() => true, () => false))
-  return { nodes, alice, family, origin, id, profile: joinPath(nodes.folder, 'phone') }
+  return { nodes, ...await startLaptop(nodes, site), profile: joinPath(nodes.folder, 'phone') }
 }
 
 /** Adds the phone's person to further chats, one at a time. Beyond MAX_ADDED, the phone follows a link. */

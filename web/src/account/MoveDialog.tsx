@@ -3,13 +3,15 @@ import { type RefObject, useEffect, useRef, useState } from 'react'
 import type { Devices, Invite } from '../api/types'
 import { useSession } from '../state/context'
 import { harmlessName } from '../text/harmless'
+import { formatList } from '../text/time'
 import { Button } from '../ui/Button'
 import { CopyButton } from '../ui/Copy'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
 import { ProblemText } from '../ui/ProblemText'
-import { t, type Text } from '../words/words'
+import { t } from '../words/words'
 import { AskingDevice } from './AskingDevice'
+import { type Move, MoveWaits } from './MoveWaits'
 import { QrCode } from './QrButton'
 import { useAccount } from './useAccount'
 import type { DevicesState } from './useDevices'
@@ -17,30 +19,23 @@ import { useRequest } from './useRequest'
 
 const LOOK_MS = 2_000
 
-type Move = NonNullable<Devices['move']>
-type Wait = NonNullable<Move['waits']>[number]
-
-const WAITS: Record<Wait['for'], Text> = {
-  history: 'not complete on the new phone yet',
-  unsent: 'something isn’t sent yet',
-  vote: 'being handed over',
-}
-
 function stateOf({ done, linked, finishing, has_words, waits }: Move): string {
   if (done === true) return t('You have moved. This device is removed from your account, and you can wipe it.')
   if (linked !== true || has_words !== true || finishing === true) return t('Keep DeMes open on both devices.')
-  return (waits ?? []).length > 0 ? t('If you finish now, these chats may stay incomplete.') : t('The new phone has your 24 words and your chats.')
+  if ((waits ?? []).length > 0) return `${t('Keep DeMes open on both devices.')} ${t('If you finish now, these chats may stay incomplete.')}`
+  return t('The new phone has your 24 words and your chats.')
 }
 
+const listOf = (titles: string[]) => ({ chats: formatList(titles.map(harmlessName)) })
+
 function Progress({ move, busy, onFinish, onCancel }: { move: Move; busy: boolean; onFinish: () => void; onCancel: () => void }) {
-  const waits = move.waits ?? []
+  const { waits = [], open_links: links = [], disappearing = [] } = move
   return (
     <>
       <p role="status">{stateOf(move)}</p>
-      {waits.length > 0 && (
-        <ul className="stack-small">{waits.map((wait) => <li key={wait.chat}><bdi>{harmlessName(wait.title)}</bdi>: <span className="hint">{t(WAITS[wait.for])}</span></li>)}</ul>
-      )}
-      {move.done !== true && <p className="hint">{t('Notes, imports and large files that only this device has need a backup file.')}</p>}
+      <MoveWaits move={move} />
+      {links.length > 0 && <p className="hint">{t('Invite links that you made on this device will stop working: {chats}', listOf(links))}</p>}
+      {disappearing.length > 0 && <p className="hint">{t('Disappearing messages don’t move from chats that you are no longer in: {chats}', listOf(disappearing))}</p>}
       {move.done !== true && (
         <div className="dialog-actions">
           <Button disabled={busy} onClick={onCancel}>{t('Keep this device')}</Button>

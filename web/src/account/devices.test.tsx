@@ -233,4 +233,12 @@ describe('a move', () => {
     fireEvent.click(part.getByRole('button', { name: 'Continue' }))
     await screen.findByRole('button', { name: 'Finish, and remove this device' })
   })
+
+  it('shows the new phone whom it waits for, and how many files', async () => {
+    const waits = [{ chat: 'a', title: 'Family', for: 'files' as const, files: 75 }, { chat: 'b', title: 'Ben', for: 'members' as const, people: ['Ben'] }]
+    await show({ ...only, incoming_move: { device: mine.device, linked: true, has_words: true, waits } })
+    const dialog = within(await screen.findByRole('dialog', { name: 'Move to this phone' }))
+    expect(dialog.getByRole('status').textContent).toBe('Keep DeMes open on both devices.')
+    expect(dialog.getAllByRole('listitem').map((item) => item.textContent)).toEqual(['Family: files left to copy: 75', 'Ben: waits until one of these opens DeMes: Ben'])
+  })
 })

@@ -14,7 +14,7 @@ export function ImportLine({ chat: id, past }: { chat: string; past: Import }) {
   const { by, mine = false, problem } = past
   const values = { name: nameOf(by ?? { name: '' }), messenger: messengerOf(past) }
   const title = past.source === '' ? t('Imported by {name}', values) : mine ? t('Imported from {messenger} by you', values) : t('Imported from {messenger} by {name}', values)
-  const note = problem !== undefined ? problemText(problem) : past.message === undefined && t('Only this device has it.')
+  const note = problem !== undefined ? problemText(problem) : past.message === undefined && t('Only you have it.')
   return (
     <div className="import-line" role="group" aria-label={title}>
       <p><Icon name="past" /> {title}</p>

@@ -45,7 +45,7 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
         open={asking === 'delete'} title={t('Delete the imported chat?')} action={forAll ? t('Delete for everyone') : t('Delete for me')} icon="trash"
         description={forAll ? t('It will be deleted for everyone. People who have read it may have kept a copy.')
           : isShared ? t('It is deleted from this device for good, with its files. The other members and your other devices keep it.')
-            : t('Only this device has it. To get it back, import the file again.')}
+            : t('It is deleted from this device. Your other devices keep their copies.')}
         onConfirm={() => attempt(session.api.imports.remove(chat.id, past.id, !forAll))} onClose={close}
       >
         {past.problem === undefined && <p><strong>{extent(past)}</strong></p>}

@@ -10,7 +10,7 @@ import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
 import { Icon } from '../ui/Icon'
 import { Menu, MenuItem, MenuLine } from '../ui/Menu'
-import { laterDialog } from '../ui/later'
+import { later, laterDialog } from '../ui/later'
 import { t } from '../words/words'
 import { useCan, useSession, useStore } from '../state/context'
 import { Hint } from './Hint'
@@ -20,6 +20,7 @@ const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog'
 const QuitDialog = laterDialog(async () => (await import('../desktop/Quit')).QuitDialog)
 const PairDialog = laterDialog(async () => (await import('../installed/PairDialog')).PairDialog)
 const AddDeviceDialog = laterDialog(async () => (await import('../account/AddDeviceDialog')).AddDeviceDialog)
+const IncomingMoveDialog = later(async () => (await import('../account/IncomingMoveDialog')).IncomingMoveDialog)
 const SettingsDialog = laterDialog(async () => (await import('../settings/SettingsDialog')).SettingsDialog)
 
 /** The user is reminded of the 24 words and the backup file once a chat has this many messages. */
@@ -81,6 +82,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
       <QuitDialog open={quitting} onClose={() => setQuitting(false)} />
       {devices !== null && <AddDeviceDialog state={devices} open={comparing === 'add'} onClose={() => setComparing(null)} />}
       {devices !== null && comparing === 'move' && <MoveDialog state={devices} open onClose={() => setComparing(null)} />}
+      {devices?.devices.incoming_move !== undefined && <IncomingMoveDialog move={devices.devices.incoming_move} />}
       <SettingsDialog node={node} account={account} devices={devices} section={section} onSection={setSection} open={section !== null} onClose={() => setSection(null)} />
     </footer>
   )

@@ -3,7 +3,7 @@ import { expect } from '@playwright/test'
 import { inviteLink, row, say } from '../../fixtures/page.mjs'
 import { freeOrigin, startKeeper } from '../../fixtures/webapp/ownServer.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
-import { button, choose, eventually, join, look, newVisitor, openChat, reach } from '../../fixtures/webapp/visitor.mjs'
+import { button, choose, eventually, join, look, newVisitor, openChat, openSettings, reach } from '../../fixtures/webapp/visitor.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 
 test.use(WEBAPP_TEST)
@@ -45,12 +45,6 @@ async function readWords(page) {
   await button(page.getByRole('dialog'), 'Show words').click()
   await page.locator('.words').waitFor()
   return (await page.locator('.words li').allInnerTexts()).join(' ')
-}
-
-async function openSettings(page, section) {
-  await button(page, /your profile and settings/u).click()
-  await page.getByRole('menuitem', { name: /^Settings/u }).click()
-  await page.getByRole('dialog').getByText(section, { exact: true }).first().click()
 }
 
 /** Opens the old phone's link on the new one, and returns the digits once both show them. */

@@ -1,0 +1,93 @@
+package move
+
+import (
+	"context"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// unsentCauses are those with which a message or file is only on this device.
+var unsentCauses = []demes.StatusCause{demes.StatusUnsent, demes.StatusPosting, demes.StatusFilesLater, demes.StatusFilesTomorrow}
+
+// maxNamed is how many people a waiting chat names.
+const maxNamed = 3
+
+// View returns how far the move from this device is, or nil unless the user has confirmed a device for one.
+func (m *Mover) View(ctx context.Context) (*demes.MoveView, error) {
+	now, progress := m.snapshot()
+	if now.To.IsZero() {
+		return nil, nil
+	}
+	v := &demes.MoveView{Device: now.To.String(), HasWords: now.HasWords, Finishing: now.IsFinishing, Linked: m.cfg.Node.IsUp(now.To)}
+	if m.cfg.Node.IsRevoked(m.cfg.Me.Device) {
+		v.Done = now.IsFinishing
+		return v, nil
+	}
+	chats, err := m.cfg.Chats.List(ctx)
+	for _, chat := range chats {
+		if wait := m.waitOf(chat, progress[chat.Key]); wait.For != "" {
+			v.Waits = append(v.Waits, wait)
+		}
+		if chat.isClosed() && chat.HasExpiring {
+			v.Disappearing = append(v.Disappearing, chat.Title)
+		}
+		if m.cfg.Chats.HasOwnLinks(ctx, chat.Key) {
+			v.OpenLinks = append(v.OpenLinks, chat.Title)
+		}
+	}
+	return v, err
+}
+
+// waitOf returns what would be lost of a chat with this device. Its cause is empty if nothing would.
+func (m *Mover) waitOf(chat Chat, progress *wire.MoveAnswer_Chat) demes.MoveWait {
+	wait := demes.MoveWait{Chat: chat.ID, Title: chat.Title, Files: int(progress.GetMissingFiles())}
+	others := m.otherPeople(chat)
+	switch {
+	case progress.GetLacksSpace():
+		wait.For = demes.MoveWaitsForSpace
+	case wait.Files > 0:
+		wait.For = demes.MoveWaitsForFiles
+	case !progress.GetIsWhole() || wire.HashOf(progress.GetManifest()) != chat.manifestVersion():
+		wait.For = demes.MoveWaitsForHistory
+	case chat.isClosed():
+	case slices.Contains(unsentCauses, chat.StatusCause()):
+		wait.For = demes.MoveWaitsForUnsent
+	case len(others) == 0: // the new device continues it unasked, even a browser that may not take its vote
+	case m.holdsOnlyVote(chat):
+		wait.For = demes.MoveWaitsForVote
+	case !m.isWitnessed(chat, progress):
+		wait.For, wait.People = demes.MoveWaitsForMembers, others[:min(len(others), maxNamed)]
+	}
+	return wait
+}
+
+// isWitnessed reports whether somebody else has had a chat's log since the new device is in it and has the vote. Call
+// it only then. Without that, the members would know only a revoked device.
+func (m *Mover) isWitnessed(chat Chat, progress *wire.MoveAnswer_Chat) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if max(chat.WitnessedIndex, progress.GetWitnessedIndex()) >= chat.Head.Index { // the host knows best
+		m.witnessed[chat.Key] = true
+	}
+	return m.witnessed[chat.Key]
+}
+
+// otherPeople returns the names of those who stay in a chat, without the user.
+func (m *Mover) otherPeople(chat Chat) (names []string) {
+	isListed := map[string]bool{m.cfg.Me.Account.String(): true}
+	for _, one := range chat.Members {
+		isPerson := !one.Keeper && !one.Leaving && !one.Revoked
+		if isPerson && !isListed[one.Account] {
+			isListed[one.Account] = true
+			names = append(names, one.Name)
+		}
+	}
+	return names
+}
+
+func (m *Mover) holdsOnlyVote(chat Chat) bool {
+	isOtherVoter := func(one demes.MemberView) bool { return one.Council && one.Device != m.cfg.Me.Device.String() }
+	return !slices.ContainsFunc(chat.Members, isOtherVoter)
+}
