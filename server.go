@@ -114,7 +114,7 @@ const (
 // ServerFileView says whether the servers of the user's chats store the account file, with which the 24 words alone
 // bring the chats back.
 type ServerFileView struct {
-	Use     *bool             `json:"use,omitempty" doc:"The user's answer on this device. Missing if there is none."`
+	Use     *bool             `json:"use,omitempty" doc:"False once the user has withdrawn the file."`
 	Servers []ServerFileState `json:"servers"`
 }
 

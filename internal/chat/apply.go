@@ -14,7 +14,7 @@ import (
 )
 
 // forkProofs are the storage keys of each device's newest conflicting event.
-var forkProofs = storekey.NewChatPrefix("fork:", storekey.InBackup, storekey.KeptOnRejoin)
+var forkProofs = storekey.NewChatPrefix("fork:", storekey.OfChat, storekey.KeptOnRejoin)
 
 // apply applies one committed log entry to the chat's state, and queues the resulting writes and UI notifications.
 // Nothing else modifies the state.

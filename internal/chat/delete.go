@@ -19,9 +19,9 @@ import (
 
 var (
 	// when the user deleted the chat, Unix ms
-	valueDeleted = storekey.NewChat("deleted", storekey.InBackup, storekey.KeptOnRejoin)
+	valueDeleted = storekey.NewChat("deleted", storekey.OfChat, storekey.KeptOnRejoin)
 	// this device, and the sequence number of its last settled event
-	valueRemnant = storekey.NewChat("remnant", storekey.InBackup, storekey.DeletedOnRejoin)
+	valueRemnant = storekey.NewChat("remnant", storekey.OfChat, storekey.DeletedOnRejoin)
 )
 
 // Delete leaves the chat and deletes all its message contents from this device at once. No further contents are

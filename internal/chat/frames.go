@@ -192,7 +192,6 @@ var frameKinds = map[reflect.Type]frameKind{
 	// The node handles these frames, and never passes them to a chat.
 	reflect.TypeFor[*wire.Frame_Realtime]():     {},
 	reflect.TypeFor[*wire.Frame_Hint]():         {},
-	reflect.TypeFor[*wire.Frame_Desk]():         {},
 	reflect.TypeFor[*wire.Frame_Offer]():        {},
 	reflect.TypeFor[*wire.Frame_Place]():        {},
 	reflect.TypeFor[*wire.Frame_Prepared]():     {},

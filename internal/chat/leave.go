@@ -34,7 +34,7 @@ func (c *Chat) Leave(now demes.Now) error {
 
 // valueLeaving is the storage key set when the user leaves on the host, which transfers leadership before it
 // writes the leave event.
-var valueLeaving = storekey.NewChat("leaving", storekey.InBackup, storekey.DeletedOnRejoin)
+var valueLeaving = storekey.NewChat("leaving", storekey.OfChat, storekey.DeletedOnRejoin)
 
 // resumeLeave continues leaving or deleting the chat if a restart interrupted that, for example while this device
 // was handing over Raft leadership.

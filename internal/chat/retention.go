@@ -14,11 +14,11 @@ import (
 // Keys of the stored values.
 var (
 	// how many bytes a keeper retains
-	valueRetainedSize = storekey.NewChat("shelf", storekey.InBackup, storekey.KeptOnRejoin)
+	valueRetainedSize = storekey.NewChat("shelf", storekey.OfChat, storekey.KeptOnRejoin)
 	// when it last got an event, Unix ms
-	valueLastEventAt = storekey.NewChat("shelf.heard", storekey.InBackup, storekey.KeptOnRejoin)
+	valueLastEventAt = storekey.NewChat("shelf.heard", storekey.OfChat, storekey.KeptOnRejoin)
 	// the log time at which the chat last had a timer
-	valueTimedAt = storekey.NewChat("shelf.timed", storekey.InBackup, storekey.KeptOnRejoin)
+	valueTimedAt = storekey.NewChat("shelf.timed", storekey.OfChat, storekey.KeptOnRejoin)
 )
 
 // Retention limits of a keeper (keyless storage peer), per chat. Members retain everything.

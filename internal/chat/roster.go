@@ -13,7 +13,7 @@ import (
 )
 
 // rosterFilled is the storage key that marks the roster as backfilled.
-var rosterFilled = storekey.NewChat("roster.filled", storekey.InBackup, storekey.KeptOnRejoin)
+var rosterFilled = storekey.NewChat("roster.filled", storekey.OfChat, storekey.KeptOnRejoin)
 
 // rosterFiller backfills the roster of a chat that an earlier release stored without one.
 type rosterFiller struct {

@@ -30,13 +30,13 @@ import (
 // Keys of the stored values.
 var (
 	// see setFinal
-	valueFinal = storekey.NewChat("final.indices", storekey.InBackup, storekey.KeptOnRejoin)
+	valueFinal = storekey.NewChat("final.indices", storekey.OfChat, storekey.KeptOnRejoin)
 	// what only the first release wrote, and the upgrade deletes
-	oldChain   = storekey.NewChat("chain", storekey.InBackup, storekey.KeptOnRejoin)
-	oldFinal   = storekey.NewChat("final", storekey.InBackup, storekey.KeptOnRejoin)
-	oldRekey   = storekey.NewChat("rekey", storekey.InBackup, storekey.KeptOnRejoin)
-	oldTitle   = storekey.NewChat("title", storekey.InBackup, storekey.KeptOnRejoin)
-	oldTitleAt = storekey.NewChat("title.at", storekey.InBackup, storekey.KeptOnRejoin)
+	oldChain   = storekey.NewChat("chain", storekey.OfChat, storekey.KeptOnRejoin)
+	oldFinal   = storekey.NewChat("final", storekey.OfChat, storekey.KeptOnRejoin)
+	oldRekey   = storekey.NewChat("rekey", storekey.OfChat, storekey.KeptOnRejoin)
+	oldTitle   = storekey.NewChat("title", storekey.OfChat, storekey.KeptOnRejoin)
+	oldTitleAt = storekey.NewChat("title.at", storekey.OfChat, storekey.KeptOnRejoin)
 )
 
 // upgrader migrates a chat saved by the first release to the current format.

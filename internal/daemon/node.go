@@ -31,7 +31,7 @@ import (
 )
 
 // valuePort is where the profile keeps its p2p port, because other members know it.
-var valuePort = storekey.NewProfile("p2p-port", storekey.NotInBackup, storekey.KeptOnRestore)
+var valuePort = storekey.NewProfile("p2p-port", storekey.OfDevice, storekey.KeptOnRestore)
 
 // opener opens the node of a data folder: openNode, or a fake in tests.
 type opener func(Config, keystore.KeySource) (*openedNode, error)

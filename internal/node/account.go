@@ -11,10 +11,9 @@ import (
 	"github.com/demes-chat/demes/internal/node/profile"
 )
 
-// account returns the state that is needed to manage the user's devices: the profile, device names, revocations,
-// and verified and blocked accounts.
+// account returns the state that is needed to manage the user's devices: the profile, device names and revocations.
 func (s *services) account() devices.Account {
-	return devices.Account{Me: s.me, Names: s.deviceNames, Revocations: s.revocations, Verified: s.verified, Consent: s.consent}
+	return devices.Account{Me: s.me, Names: s.deviceNames, Revocations: s.revocations}
 }
 
 // Account returns a view of this device's account, including its revocation and backup status.

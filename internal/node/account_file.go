@@ -71,10 +71,13 @@ func (a filedAccount) Servers() (all []accountfile.Server) {
 }
 
 func (a filedAccount) Fingerprint() demes.Hash {
-	facts := []string{fmt.Sprintln(a.me.Name(), demes.Sum(a.consent.Encode()), len(a.revocations.All()))}
+	facts := []string{fmt.Sprintln(a.me.Name(), demes.Sum(a.consent.Encode(), a.verified.Encode(), a.deviceNames.Encode()), len(a.revocations.All()))}
 	for _, r := range a.runners() {
 		v := r.feed.Last()
 		facts = append(facts, fmt.Sprintln(v.ID, v.Phase, v.Title))
+		if own := r.preferences.Load(); own != nil {
+			facts = append(facts, fmt.Sprintln(v.ID, own.lasting))
+		}
 		for _, m := range v.Members {
 			facts = append(facts, fmt.Sprintln(v.ID, m.Device, m.Council, m.Server != nil && m.Server.InUse))
 		}
@@ -120,23 +123,12 @@ func (r *runner) neededDevices() (own [][]byte) {
 	return own
 }
 
-func (a filedAccount) Merge(ctx context.Context, other *profile.Exported) error {
-	a.deviceUpdates.HandleOwnRevocations(other.Revocations())
-	if raw := other.Consent(); len(raw) > 0 {
-		if err := a.mergeConsent(ctx, raw); err != nil {
-			return err
-		}
+// Merge returns to no chat that this device has left, because the file may be older than that.
+func (a filedAccount) Merge(ctx context.Context, other *profile.Document) error {
+	for i := range other.Chats {
+		other.Chats[i].Again = false
 	}
-	for _, one := range other.Chats() {
-		id, _ := demes.ParseChatID(one.Chat) // the export was validated
-		if a.runner(id) != nil || a.isDeleted(id) {
-			continue
-		}
-		if err := a.n.joins.Return(one); err != nil {
-			return err
-		}
-	}
-	return nil
+	return a.n.announcer.mergeAccount(ctx, a.me.Device, other)
 }
 
 // handleAccountFile returns the encoded answer to a device that stores or withdraws its person's account file.

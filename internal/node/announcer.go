@@ -24,31 +24,25 @@ const (
 )
 
 // announcer prompts other devices to join chats, and handles such prompts from other devices. It prompts people
-// who are invited directly (offers.go), the user's own devices (own_devices.go, account_sync.go, follow.go,
-// consent.go), and the remaining devices of a person who has revoked one (vacancies.go).
+// who are invited directly (offers.go), the user's own devices (account_parts.go, follow.go),
+// and the remaining devices of a person who has revoked one (vacancies.go).
 type announcer struct {
 	chats  *chats
 	cancel context.CancelFunc
 	done   chan struct{}
 
 	// Only the announcer's goroutine uses these fields.
-	sent            timing.Repeats               // when each announcement was last sent
-	own             []demes.DeviceID             // this user's devices
-	consentVersions map[demes.DeviceID]uint64    // the version of the blocks and chat requests that each own device has acknowledged
-	syncStates      map[demes.DeviceID]syncState // what was last queued for each own device that has no link
-	placesMailed    map[vacancy]demes.ChatID     // the chat in whose mailbox each offer is queued
-	placesSeen      map[vacancy]demes.ChatID     // in the last round
-	sweepShelfAt    int64                        // Mono ms
-	isUnfinished    bool                         // this round has left a mailed frame for the next
+	sent         timing.Repeats           // when each announcement was last sent
+	placesMailed map[vacancy]demes.ChatID // the chat in whose mailbox each offer is queued
+	placesSeen   map[vacancy]demes.ChatID // in the last round
+	sweepShelfAt int64                    // Mono ms
+	isUnfinished bool                     // this round has left a mailed frame for the next
 
 	joins atomic.Pointer[join.Joins] // nil: the node is still opening
 }
 
 func newAnnouncer(cs *chats) *announcer {
-	return &announcer{
-		chats: cs, done: make(chan struct{}),
-		consentVersions: map[demes.DeviceID]uint64{}, syncStates: map[demes.DeviceID]syncState{},
-	}
+	return &announcer{chats: cs, done: make(chan struct{})}
 }
 
 // start launches the goroutine that periodically prompts other devices to join chats. From then on, this device
@@ -153,11 +147,5 @@ func (a *announcer) announce(ctx context.Context) {
 	for _, r := range a.chats.runners() {
 		a.notifyFollowers(ctx, r)
 	}
-	// The user's own devices must first learn which accounts are blocked and which chats await the user's acceptance.
-	if own := a.syncConsent(ctx, a.ownOnline()); len(own) > 0 {
-		for _, r := range a.chats.runners() {
-			a.announceChat(ctx, r, own)
-		}
-	}
-	a.mailSyncs(ctx)
+	a.chats.accountSync.Sync(ctx)
 }

@@ -19,13 +19,13 @@ import (
 )
 
 var (
-	publicOfChat  = storekey.NewChat("test: public", storekey.InBackup, storekey.KeptOnRejoin)
-	secretOfChat  = storekey.NewChat("test: secret", storekey.NotInBackup, storekey.KeptOnRejoin)
-	ofMembership  = storekey.NewChat("test: membership", storekey.InBackup, storekey.DeletedOnRejoin)
-	publicPerChat = storekey.NewPerChat("test: public ", storekey.InBackup)
-	newSetting    = storekey.NewProfile("test: setting", storekey.InExport, storekey.KeptOnRestore)
-	ofDevice      = storekey.NewProfile("test: device", storekey.NotInBackup, storekey.KeptOnRestore)
-	ofAccount     = storekey.NewProfile("test: account", storekey.NotInBackup, storekey.DeletedOnRestore)
+	publicOfChat  = storekey.NewChat("test: public", storekey.OfChat, storekey.KeptOnRejoin)
+	secretOfChat  = storekey.NewChat("test: secret", storekey.OfDevice, storekey.KeptOnRejoin)
+	ofMembership  = storekey.NewChat("test: membership", storekey.OfChat, storekey.DeletedOnRejoin)
+	publicPerChat = storekey.NewPerChat("test: public ", storekey.OfChat)
+	newSetting    = storekey.NewProfile("test: setting", storekey.Setting, storekey.KeptOnRestore)
+	ofDevice      = storekey.NewProfile("test: device", storekey.OfDevice, storekey.KeptOnRestore)
+	ofAccount     = storekey.NewProfile("test: account", storekey.OfDevice, storekey.DeletedOnRestore)
 )
 
 func TestADeclarationAloneDecidesWhatHappensToAValue(t *testing.T) {

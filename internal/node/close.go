@@ -35,12 +35,13 @@ func (n *Node) Close(ctx context.Context) error {
 	n.mover.Close()
 	n.serverRequests.Close()
 	n.deviceUpdates.Close()
+	n.accountSync.Close()
 	n.linker.Close()
 	n.joins.Close()
 	n.visits.close()
 	n.reopener.close()
 	n.awaitLeaves(ctx)
-	n.mail.Flush(ctx)
+	n.FlushMail(ctx)
 	n.handOver(ctx)
 	for _, r := range n.allRunners() {
 		r.stop()
@@ -114,4 +115,7 @@ func pollWhile(ctx context.Context, check func() (again bool)) {
 
 // FlushMail posts at once what waits for a later letter, because the process may end without notice. It returns when
 // that is done, or after a timeout.
-func (n *Node) FlushMail(ctx context.Context) { n.mail.Flush(ctx) }
+func (n *Node) FlushMail(ctx context.Context) {
+	n.accountSync.Sync(ctx)
+	n.mail.Flush(ctx)
+}

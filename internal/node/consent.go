@@ -13,8 +13,7 @@ import (
 )
 
 // profile.Consent stores the blocked accounts and the chat requests (chats that the user was added to and has not
-// accepted), and the chats consult it (spec/members.md#consent). This file has the API calls, and the
-// synchronization between an account's devices.
+// accepted), and the chats consult it (spec/members.md#consent). This file has the API calls.
 
 // Blocked lists the people whom the user has blocked.
 func (cs *chats) Blocked(context.Context) []demes.BlockedView { return cs.consent.Blocked() }
@@ -170,67 +169,6 @@ func (s *services) forgetRequest(id demes.ChatID) {
 	if err := s.consent.Forget(id); err != nil {
 		s.log.Warn("who added the user to a deleted chat is stored until the next start", "chat", id.Short(), "err", err)
 	}
-}
-
-// syncConsent tells the user's other devices which accounts are blocked and which chats the user has not accepted
-// yet. It returns the devices that are up to date.
-//
-// Only those devices may be prompted to join a chat, because the others would treat every chat as accepted.
-func (a *announcer) syncConsent(ctx context.Context, own []demes.DeviceID) (informed []demes.DeviceID) {
-	version := a.chats.consent.Version()
-	for _, device := range own {
-		if name := "consent " + device.String(); a.consentVersions[device] != version && a.isDue(name, device, announceInterval/2) {
-			a.sent.Sent(name, a.chats.now().Mono)
-			if a.sendConsent(ctx, device) {
-				a.consentVersions[device] = version
-				a.sent.Forget(name)
-			}
-		}
-		if a.consentVersions[device] == version {
-			informed = append(informed, device)
-		}
-	}
-	return informed
-}
-
-// sendConsent tells another of the user's devices which accounts are blocked and which chats await the user's
-// acceptance. It returns true if the device acknowledged everything, or if its software is too old to use these
-// lists.
-func (a *announcer) sendConsent(ctx context.Context, device demes.DeviceID) bool {
-	for _, part := range a.chats.consent.Parts() {
-		raw, _, err := a.chats.transport.Join(ctx, wire.Target{Device: device[:]}, wire.Marshal(&wire.JoinAsk{Consent: part}))
-		answer := &wire.JoinAnswer{}
-		if err != nil || wire.Unmarshal(raw, answer) != nil || answer.GetCode() == string(demes.CodeTooMany) {
-			return false
-		}
-	}
-	return true
-}
-
-// handleConsent merges two lists from another of the user's devices into the local ones: the blocked accounts, and
-// the chats that await the user's acceptance. It returns the encoded response. If the sender is not yet known to
-// belong to the user, the response tells it to retry.
-func (cs *chats) handleConsent(ctx context.Context, from demes.DeviceID, part []byte) []byte {
-	if !slices.Contains(cs.devicesOf(cs.me.Account), from) {
-		return refusal(demes.CodeTooMany)
-	}
-	if err := cs.mergeConsent(ctx, part); err != nil {
-		cs.log.Warn("the blocks of another device are not taken over", "err", err)
-		return refusal(demes.CodeTooMany)
-	}
-	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
-}
-
-// mergeConsent merges a part of another device's blocks and requests, and refreshes the chats if that changes any.
-func (cs *chats) mergeConsent(ctx context.Context, part []byte) error {
-	before := cs.consent.Version()
-	if err := cs.consent.Merge(part); err != nil {
-		return err
-	}
-	if cs.consent.Version() != before {
-		cs.refreshAllChats(ctx)
-	}
-	return nil
 }
 
 // chatLookup lets package profile check whether a chat exists or was deleted. It implements profile.Chats.

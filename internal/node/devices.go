@@ -172,9 +172,11 @@ func (n *Node) RenameDevice(ctx context.Context, device demes.DeviceID, name str
 	if err != nil {
 		return err
 	}
-	if err := n.deviceUpdates.Rename(cert, name, n.now()); err != nil {
+	if err := n.deviceNames.Set(cert, name, n.now()); err != nil {
 		return storageError(err)
 	}
+	n.hub.Publish(demes.LiveEvent{Type: eventAccount})
+	n.accountSync.Wake()
 	return nil
 }
 
@@ -268,10 +270,10 @@ func (cs *chats) linkChat() (demes.ChatID, []string) {
 
 // allJoinInfo returns what a newly paired device needs to join each of the user's chats: the id, the title and
 // members to contact.
-func (cs *chats) allJoinInfo(ctx context.Context) (all []*wire.AddedChat) {
+func (cs *chats) allJoinInfo(ctx context.Context) (all []profile.Return) {
 	for _, r := range cs.runners() {
 		if one, err := cs.joinInfo(ctx, r.id, maxLinkContacts); err == nil && one != nil {
-			all = append(all, one)
+			all = append(all, profile.NewReturn(one))
 		}
 	}
 	return all

@@ -34,7 +34,7 @@ type Enrolment struct {
 }
 
 // valueEnrolKey names the profile value that holds the seed of the device key while a request waits at relays.
-var valueEnrolKey = storekey.NewProfile("enrolment key", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueEnrolKey = storekey.NewProfile("enrolment key", storekey.OfDevice, storekey.KeptOnRestore)
 
 // Enrol adds an empty profile to an existing account as a further device. It polls the device that issued the
 // pairing link e.Link until the user confirms the pairing on that device. Enrol then stores the new device

@@ -97,7 +97,7 @@ func replicationInfo(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
 type driveStore struct{ Store }
 
 // valueFileState holds that knowledge. Without it, a restored device would show its sent files as undelivered.
-var valueFileState = storekey.NewPerChat("files of others:", storekey.InBackup)
+var valueFileState = storekey.NewPerChat("files of others:", storekey.OfChat)
 
 // LoadFileState loads the encoded record of which devices hold which of a chat's files.
 func (m driveStore) LoadFileState(chat demes.ChatID) ([]byte, error) {

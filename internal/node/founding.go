@@ -20,7 +20,7 @@ import (
 // Founding a chat with people takes several transactions. Its plan is persisted before the first, and every step can be
 // repeated. So a kill or a full disk only delays it.
 
-var valueFoundings = storekey.NewProfile("foundings", storekey.NotInBackup, storekey.DeletedOnRestore)
+var valueFoundings = storekey.NewProfile("foundings", storekey.OfDevice, storekey.DeletedOnRestore)
 
 // founding is such a plan. It is stored as JSON under its field names.
 type founding struct {

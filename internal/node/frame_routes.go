@@ -88,14 +88,6 @@ var routes = map[string]route{
 	}},
 
 	// For one device.
-	"Frame.desk": {
-		linked: func(r *runner, _ demes.Now, from demes.DeviceID, f *wire.Frame) error {
-			return r.handlePrefs(from, f.GetDesk())
-		},
-		dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-			return r.handleMailedPrefs(from, f.GetDesk())
-		},
-	},
 	"Frame.offer": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
 		offer := mailedOffer{link: f.GetOffer()}
 		if roster := r.chat.Roster(); roster.HasLeftFreely(from) && !r.consent.IsRequest(r.id) {
@@ -117,7 +109,7 @@ var routes = map[string]route{
 		return nil
 	}},
 	"Frame.account_sync": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-		if r.isOwnOtherDevice(from) {
+		if r.chat.Roster().IsMine(from) {
 			r.mailedSyncs.add(from, f.GetAccountSync(), math.MaxInt) // any may be the newest
 		}
 		return nil
@@ -136,8 +128,7 @@ var routes = map[string]route{
 	"JoinAsk.card":        {mailedAs: "LetterBody.side"},
 	"JoinAsk.offer":       {mailedAs: "Frame.offer"},
 	"JoinAsk.place":       {mailedAs: "Frame.place"},
-	"JoinAsk.own":         {mailedAs: "AccountSync.chats"},
-	"JoinAsk.consent":     {mailedAs: "AccountSync.consent"},
+	"JoinAsk.own":         {notMailed: "its receiver has left the chat, and may share no other"},
 	"JoinAsk.serve":       {notMailed: "a server is always on, and reads no letters"},
 
 	"JoinAsk.account_file": {notMailed: "it goes to a server, which has to know the sending device"},

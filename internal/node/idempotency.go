@@ -13,7 +13,7 @@ import (
 const maxIdempotencyKeys = 1024
 
 // idempotencyPrefix starts the names of the chat's values that hold an idempotency key.
-var idempotencyPrefix = storekey.NewChatPrefix("key:", storekey.NotInBackup, storekey.KeptOnRejoin)
+var idempotencyPrefix = storekey.NewChatPrefix("key:", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // idempotencyKeys maps idempotency keys to the messages stored for them, so that a retried request does not send a
 // message twice. A key is persisted in the same transaction as its message. Keys form a ring buffer indexed by the

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/node/devices"
+	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -94,13 +95,10 @@ func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, addres
 		return answerToPrompt(d.announcer.handleOffer(ctx, from, link, demes.AccountID{}))
 	}
 	if own := request.GetOwn(); own != nil {
-		return answerToPrompt(d.announcer.handleOwnChat(ctx, from, own))
+		return answerToPrompt(d.announcer.handleOwnChat(ctx, from, profile.NewReturn(own)))
 	}
 	if place := request.GetPlace(); place != nil {
 		return answerToPrompt(d.announcer.handleVacancy(from, place))
-	}
-	if part := request.GetConsent(); len(part) > 0 {
-		return d.chats.handleConsent(ctx, from, part)
 	}
 	if request.GetRequest() == nil && request.GetCard() == nil {
 		return d.chats.answerLobbyQuery(ctx, address)

@@ -47,9 +47,6 @@ func (r *runner) step(now demes.Now, f peerFrame) error {
 	if err := r.chat.Step(now, f.from, f.frame); err != nil {
 		return err
 	}
-	if f.frame.GetHave() != nil {
-		r.resetPrefsSync(f.from)
-	}
 	r.flights.observeFrame(f.frame, now.Mono-r.contacts.connectedAt)
 	for _, id := range r.carried {
 		if r.chat.Facts().Knows(f.from) && r.chat.Facts().Knows(id.Device) { // the frame itself may have added the author

@@ -10,7 +10,7 @@ import (
 
 // valueKeeper marks the profile of a keeper. Otherwise the node would become a member,
 // with keys, if it was once started without the flag.
-var valueKeeper = storekey.NewProfile("keeper", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueKeeper = storekey.NewProfile("keeper", storekey.OfDevice, storekey.KeptOnRestore)
 
 // maxKeeperChats limits the chats of a keeper that is no server. At each chat's storage limit, that is 4 GiB.
 const maxKeeperChats = 32

@@ -38,7 +38,7 @@ func (cs *chats) openLobby() error {
 }
 
 // valueOpen is the store key for the id of the chat that openLobby has opened.
-var valueOpen = storekey.NewProfile("open-lobby", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueOpen = storekey.NewProfile("open-lobby", storekey.OfDevice, storekey.KeptOnRestore)
 
 // findLobbyToOpen selects the chat that the --open-lobby flag makes joinable without an invite. It returns nil if
 // no chat is suitable.

@@ -16,6 +16,7 @@ type memberList struct {
 	vacant  []demes.AccountID                  // members whose revoked device is or was in the chat
 	active  map[demes.DeviceID]demes.AccountID // the members that are not revoked; nil if this device is out
 	people  map[demes.AccountID][]memberDevice // likewise, and also those that are leaving
+	ownGone map[demes.DeviceID]bool            // the user's former devices
 	isLive  bool
 	sinceMs int64 // log time at which its longest-standing device was added
 }
@@ -27,7 +28,7 @@ type memberDevice struct {
 }
 
 // cacheMembers stores a snapshot of the chat's members for other goroutines to read. It then wakes two of those
-// readers: the file replicator, and the syncer that propagates device revocations and names.
+// readers: the file replicator, and the syncer that propagates device revocations.
 func (r *runner) cacheMembers() {
 	c := r.chat
 	next := &memberList{devices: devices.Members{}}
@@ -48,6 +49,7 @@ func (r *runner) cacheMembers() {
 	if next.isLive || c.Facts().Phase() == demes.PhaseLobby {
 		next.active, next.people, next.sinceMs = activeMembers(c), devicesByAccount(c), earliestJoin(c)
 	}
+	next.ownGone = ownFormerDevices(c)
 	r.members.Store(next)
 	r.hasStrandedGuest.Store(next.isLive && !c.Facts().IsKeeper() && len(strandedGuests(c)) > 0)
 	r.deviceUpdates.Wake()
@@ -65,6 +67,16 @@ func activeMembers(c *chat.Chat) map[demes.DeviceID]demes.AccountID {
 		}
 	}
 	return active
+}
+
+func ownFormerDevices(c *chat.Chat) map[demes.DeviceID]bool {
+	own := map[demes.DeviceID]bool{}
+	for d := range c.Facts().State().Gone {
+		if c.Roster().PersonOf(d) == c.Roster().PersonOf(c.Facts().Self()) {
+			own[d] = true
+		}
+	}
+	return own
 }
 
 func earliestJoin(c *chat.Chat) int64 {

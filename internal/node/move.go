@@ -74,8 +74,6 @@ type movingNode struct{ *Node }
 
 func (n movingNode) IsRevoked(d demes.DeviceID) bool { return n.revocations.Has(n.me.Account, d) }
 func (n movingNode) IsUp(d demes.DeviceID) bool      { return n.links.IsUp(d) }
-func (n movingNode) StoresAccountFile() bool         { return n.accountFile.IsAgreed() }
-func (n movingNode) AdoptAccountFile() error         { return n.accountFile.AdoptConsent() }
 
 func (n movingNode) LinkedOwnDevices() []demes.DeviceID {
 	return slices.DeleteFunc(n.onlineDevicesOf(n.me.Account), n.IsRevoked)

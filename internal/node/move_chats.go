@@ -67,7 +67,7 @@ func describeForMove(r *runner, c *chat.Chat) (move.Chat, error) {
 			witnessed = max(witnessed, c.Peers().SettledBy(d))
 		}
 	}
-	prefs, _, _ := r.feed.PrefsVersion()
+	prefs, _ := r.feed.PrefsVersion()
 	expiring, _, err := r.store.Expiring(r.id, math.MaxInt64, 1)
 	return move.Chat{
 		Preferences: prefs.Hash(), IsFetching: c.Contents().IsFetching(), Erasures: c.Contents().LocalErasures(),

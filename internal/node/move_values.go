@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -20,7 +20,7 @@ var errValueStays = errors.New("the value does not move with this chat")
 // movesWith reports whether a move copies a value of the profile with a chat. It copies what a backup does, except what
 // is merged instead: the preferences, and the holders of files.
 func movesWith(id demes.ChatID, name storekey.Profile) bool {
-	isMerged := name == view.PrefsValue.Of(id) || name == valueFileState.Of(id)
+	isMerged := name == profile.PreferencesValue.Of(id) || name == valueFileState.Of(id)
 	return name.IsInBackupOf(id) && !isMerged
 }
 

@@ -26,18 +26,19 @@ func newHandler(cs *chats, a *announcer, linker *devices.Linker) handler {
 	return handler{cs.links, &joinServer{chats: cs, announcer: a, linker: linker, limiters: map[string]*rate.Limiter{}}}
 }
 
-// Connected records a new connection to a device. It then wakes the file replicator, and the syncer that
-// propagates device revocations and names.
+// Connected records a new connection to a device. It then wakes the file replicator, and the syncers of
+// revocations and of the account.
 func (h handler) Connected(device demes.DeviceID, addresses []string) {
 	h.Table.Connected(device, addresses)
 	h.chats.deviceUpdates.Connected(device)
+	h.chats.accountSync.Connected(device)
 	if h.chats.drive != nil {
 		h.chats.drive.Wake()
 	}
 }
 
 // Frame decodes a peer's frame and queues it for its chat. It drops the frame if it is malformed, the chat is
-// unknown or the queue is full. A frame that announces revoked or renamed devices belongs to no chat, and is
+// unknown or the queue is full. A frame that concerns an account belongs to no chat. Revocations are
 // applied immediately.
 func (h handler) Frame(from demes.DeviceID, raw []byte) {
 	f, at := &wire.Frame{}, time.Now()
@@ -53,6 +54,10 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 	}
 	if news := f.GetNews(); news != nil {
 		h.chats.deviceUpdates.HandleUpdate(from, news)
+		return
+	}
+	if sync := f.GetAccountSync(); sync != nil {
+		h.chats.accountSync.Receive(from, sync, len(raw))
 		return
 	}
 	id := demes.ChatID(wire.HashOf(f.GetChat()))

@@ -15,7 +15,7 @@ import (
 )
 
 // owedPrefix starts the names of the chat's values that list the files of a message which is erased on this device.
-var owedPrefix = storekey.NewChatPrefix("owed file:", storekey.NotInBackup, storekey.KeptOnRejoin)
+var owedPrefix = storekey.NewChatPrefix("owed file:", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // maxLeaveDelay is for how long after its message a sole copy holds up the user's leave.
 const maxLeaveDelay = 14 * 24 * time.Hour

@@ -11,33 +11,6 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// ownOnline lists the user's devices anew, and returns the other ones that are connected.
-func (a *announcer) ownOnline() []demes.DeviceID {
-	a.own = a.chats.devicesOf(a.chats.me.Account)
-	return slices.DeleteFunc(slices.Clone(a.own), func(d demes.DeviceID) bool { return !a.chats.links.IsUp(d) })
-}
-
-// announceChat prompts the user's other devices to join r's chat, for which they need no invite. It skips devices
-// that are members already, or that left the chat together with this one.
-func (a *announcer) announceChat(ctx context.Context, r *runner, own []demes.DeviceID) {
-	in := r.members.Load()
-	if in == nil || !in.isLive {
-		return
-	}
-	for _, device := range own {
-		name := r.id.String() + " " + device.String()
-		_, isMember := in.devices[device]
-		if isMember || !a.isDue(name, device, reannounceInterval) {
-			continue
-		}
-		a.sent.Sent(name, a.chats.now().Mono)
-		if one := a.chats.joinInfoFor(ctx, r.id, device); one != nil {
-			// If the request is lost, the announcement is repeated.
-			_, _, _ = a.chats.transport.Join(ctx, wire.Target{Device: device[:]}, wire.Marshal(&wire.JoinAsk{Own: one}))
-		}
-	}
-}
-
 // joinInfoFor returns the data that another of the user's devices needs to join a chat. It returns nil if that
 // device should not be prompted to join.
 func (cs *chats) joinInfoFor(ctx context.Context, id demes.ChatID, device demes.DeviceID) *wire.AddedChat {
@@ -64,17 +37,20 @@ func (cs *chats) joinInfoFor(ctx context.Context, id demes.ChatID, device demes.
 }
 
 // handleOwnChat starts joining a chat at the prompting of another of the user's devices.
-func (a *announcer) handleOwnChat(ctx context.Context, from demes.DeviceID, one *wire.AddedChat) error {
+func (a *announcer) handleOwnChat(ctx context.Context, from demes.DeviceID, one profile.Return) error {
+	id, err := demes.ParseChatID(one.Chat)
+	if err != nil {
+		return errPromptRefused
+	}
 	wanted := slices.Contains(a.chats.devicesOf(a.chats.me.Account), from)
-	id := demes.ChatID(wire.HashOf(one.GetChat()))
 	if r := a.chats.runner(id); r != nil {
-		wanted = one.GetAgain() && r.acceptsRejoinFrom(ctx, from, wanted)
+		wanted = one.Again && r.acceptsRejoinFrom(ctx, from, wanted)
 	}
 	joins := a.joins.Load()
 	if !wanted || joins == nil || a.chats.isDeleted(id) {
 		return errPromptRefused
 	}
-	if err := joins.Return(profile.NewReturn(one)); err != nil {
+	if err := joins.Return(one); err != nil {
 		a.chats.log.Warn("a chat of another device cannot be joined", "err", err)
 		return err
 	}

@@ -54,7 +54,7 @@ func (l *frameLog) count(which func(*wire.Frame) bool) (n int) {
 	return n
 }
 
-func isDesk(f *wire.Frame) bool { return f.GetDesk() != nil }
+func isDesk(f *wire.Frame) bool { return f.GetAccountSync() != nil }
 
 func (p *party) keeps(id demes.ChatID, change demes.DeskChange) {
 	p.w.t.Helper()

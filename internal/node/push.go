@@ -3,7 +3,7 @@ package node
 import "github.com/demes-chat/demes/internal/storekey"
 
 // valuePush is the store key for the Web Push key and subscriptions of package push.
-var valuePush = storekey.NewProfile("push", storekey.NotInBackup, storekey.KeptOnRestore)
+var valuePush = storekey.NewProfile("push", storekey.OfDevice, storekey.KeptOnRestore)
 
 // PushState returns the persisted Web Push key and subscriptions, which are empty if none were stored.
 func (n *Node) PushState() ([]byte, error) { return n.cfg.Store.Value(valuePush) }

@@ -378,13 +378,8 @@ func TestAnOfferedPlaceLeadsOnlyIntoAChatOfTheAccount(t *testing.T) {
 func TestDevicesHaveNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
-		noNames := func(news *wire.AccountNews) bool {
-			if len(news.GetNames()) > 0 {
-				t.Errorf("Ana was sent the names of Ben's devices: %v", news)
-			}
-			return true
-		}
-		ana := w.add("ana", wrapped(func(h node.Handler) node.Handler { return newsFilter{h, noNames} }))
+		ana := w.add("ana")
+		anaGets := ana.logFrames()
 		ben := w.add("ben", func(c *node.Config) { c.DeviceName = "tower" })
 		w.chatOf(ana, ben)
 		second := w.enrol(ben, "ben's laptop")
@@ -398,6 +393,9 @@ func TestDevicesHaveNames(t *testing.T) {
 			t.Fatal(err)
 		}
 		named(ben.device(), "in the attic")
+		if n := anaGets.count(isDesk); n > 0 {
+			t.Errorf("Ana was sent %d parts of Ben's account", n)
+		}
 		ben.close()
 		ben.open()
 		named(ben.device(), "in the attic")

@@ -27,7 +27,7 @@ func (r *runner) nextWakeup() (wait time.Duration, wanted bool) {
 	if r.unstored.output == nil {
 		next, exact = r.deadline()
 		next = session.Earlier(next, r.contacts.former.next)
-		next = session.Earlier(next, session.Earlier(r.prefs.quietAt, r.janitor.Due()))
+		next = session.Earlier(next, r.janitor.Due())
 	}
 	next = session.Earlier(next, r.feed.Due())
 	if next == 0 {

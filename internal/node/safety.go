@@ -51,13 +51,14 @@ func (n *Node) SetVerified(ctx context.Context, account demes.AccountID, verifie
 			shared = append(shared, v.ID)
 		}
 	}
+	at := time.UnixMilli(n.now().Wall).UTC()
 	switch {
 	case !verified:
-		err = n.verified.Unmark(name)
+		err = n.verified.Unmark(name, at)
 	case len(shared) == 0:
 		err = noSuchMemberError()
 	default:
-		err = n.verified.Mark(name, views, time.UnixMilli(n.now().Wall).UTC())
+		err = n.verified.Mark(name, views, at)
 	}
 	if err != nil {
 		return err

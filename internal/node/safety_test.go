@@ -127,3 +127,21 @@ func TestNobodyElseCanBeVerified(t *testing.T) {
 		}
 	})
 }
+
+func TestAVerificationFollowsItsPerson(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx := newWorld(t), t.Context()
+		id, all := w.group("Ann", "Bo")
+		ann, bo := all[0], all[1]
+		laptop := w.secondDevice(bo, id)
+		bo.ok(bo.SetVerified(ctx, ann.person(), true))
+		w.until("the laptop has the mark", func() bool { return laptop.memberOf(id, ann.device()).Verified })
+		bo.close()
+		laptop.ok(laptop.SetVerified(ctx, ann.person(), false))
+		bo.open()
+		w.until("the device that was away follows", func() bool { return !bo.memberOf(id, ann.device()).Verified })
+		if laptop.memberOf(id, ann.device()).Verified {
+			t.Error("its old copy has brought the mark back")
+		}
+	})
+}

@@ -15,7 +15,7 @@ import (
 )
 
 // filePrefix starts the names of the chat's values that list a message's files.
-var filePrefix = storekey.NewChatPrefix("file:", storekey.InBackup, storekey.KeptOnRejoin)
+var filePrefix = storekey.NewChatPrefix("file:", storekey.OfChat, storekey.KeptOnRejoin)
 
 // sentFiles indexes the files of one chat by message, so that the log need not be searched for them. It derives
 // the index from the chat's write batches, and adds its updates to them: a message and its index entry are

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/accountsync"
 	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/join"
@@ -140,6 +141,7 @@ func (n *Node) start(stored *resumeState) {
 	}, stored.returning)
 	n.announcer.start(n.joins)
 	n.deviceUpdates.Start()
+	n.accountSync.Start()
 	n.linker.Start(n.cfg.Restored)
 	n.backups.Start()
 	n.StartSchedule()
@@ -185,6 +187,7 @@ func (n *Node) openComponents() (err error) {
 	n.deviceUpdates = devices.NewSyncer(devices.SyncerConfig{
 		Account: n.account(), Chats: n.memberLists, Revoked: n.announcer.handleRevocation, IsUp: n.links.IsUp, Send: n.sendFrame, Publish: n.hub.Publish, Log: n.log,
 	})
+	n.accountSync = accountsync.New(accountsync.Config{Node: syncedAccount{n.announcer}, Now: n.now, Log: n.log})
 	n.offers, err = invites.OpenOffers(invites.Config{Values: n.store, Chats: offerer{n.chats}, IsBlocked: n.consent.IsBlocked, Sleeps: n.sleepCheck, Now: n.now, Log: n.log})
 	if err != nil {
 		return fmt.Errorf("open offers: %w", err)

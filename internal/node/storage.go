@@ -11,7 +11,7 @@ import (
 )
 
 // valueFileLimit is the store key for the user's limit on the disk space for files, if one is set.
-var valueFileLimit = storekey.NewProfile("file limit", storekey.InExport|storekey.InBackup, storekey.KeptOnRestore)
+var valueFileLimit = storekey.NewProfile("file limit", storekey.Setting, storekey.KeptOnRestore)
 
 // openFileLimit loads and applies the user's limit on the disk space for files.
 func (n *Node) openFileLimit() error {

@@ -10,7 +10,7 @@ import (
 
 // dispatch has a running device mail a frame to another one, which is useful for a day.
 func (n *Node) dispatch(to *Node) {
-	frame := &wire.Frame{Kind: &wire.Frame_Desk{Desk: &wire.Desk{}}}
+	frame := &wire.Frame{Kind: &wire.Frame_AccountSync{AccountSync: &wire.AccountSync{}}}
 	n.input(func() {
 		n.chat.At(n.clock()).Mailbox().Dispatches().Send(dispatch.Dispatch{To: to.ID, Topic: "test", Version: demes.Hash{1}, Frame: frame, TTL: day})
 	})

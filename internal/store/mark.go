@@ -22,9 +22,9 @@ import (
 // Names of profile values.
 var (
 	// hash of the mark, then of the one before it
-	markValue = storekey.NewProfile("mark", storekey.NotInBackup, storekey.KeptOnRestore)
+	markValue = storekey.NewProfile("mark", storekey.OfDevice, storekey.KeptOnRestore)
 	// set to a new random id each time the database is found restored
-	RestoredValue = storekey.NewProfile("restored", storekey.NotInBackup, storekey.KeptOnRestore)
+	RestoredValue = storekey.NewProfile("restored", storekey.OfDevice, storekey.KeptOnRestore)
 )
 
 // copyIDSize is the size of the id in RestoredValue, in bytes.

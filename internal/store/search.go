@@ -29,7 +29,7 @@ import (
 // which forces a rebuild: a row can only be deleted with the terms that it was inserted with.
 const searchVersion = "9 " + tokenize.Tables
 
-var searchValue = storekey.NewProfile("search", storekey.NotInBackup, storekey.KeptOnRestore) // profile value: the version, once the index is complete
+var searchValue = storekey.NewProfile("search", storekey.OfDevice, storekey.KeptOnRestore) // profile value: the version, once the index is complete
 
 const (
 	rowsBits    = 6       // 64 row numbers per second: denser numbers make the index smaller

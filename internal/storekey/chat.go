@@ -16,8 +16,8 @@ const (
 type Chat struct{ name string }
 
 // NewChat declares a value that every chat can have.
-func NewChat(name string, backup Backup, rejoin Rejoin) Chat {
-	chatKeys.add(declaration{name: name, backup: backup, rejoin: rejoin})
+func NewChat(name string, owner Owner, rejoin Rejoin) Chat {
+	chatKeys.add(declaration{name: name, owner: owner, rejoin: rejoin})
 	return Chat{name}
 }
 
@@ -31,7 +31,7 @@ func (k Chat) String() string { return k.name }
 func (k Chat) Compare(other Chat) int { return strings.Compare(k.name, other.name) }
 
 // IsInBackup reports whether the value is copied into backups.
-func (k Chat) IsInBackup() bool { return chatKeys.find(k.name).backup&InBackup != 0 }
+func (k Chat) IsInBackup() bool { return chatKeys.find(k.name).owner == OfChat }
 
 // IsDeletedOnRejoin reports whether the value ends with the device's membership.
 func (k Chat) IsDeletedOnRejoin() bool { return chatKeys.find(k.name).rejoin == DeletedOnRejoin }
@@ -49,8 +49,8 @@ func (k *Chat) UnmarshalText(name []byte) error {
 type ChatPrefix struct{ prefix string }
 
 // NewChatPrefix is NewChat for all names with a prefix.
-func NewChatPrefix(prefix string, backup Backup, rejoin Rejoin) ChatPrefix {
-	chatKeys.add(declaration{name: prefix, isPrefix: true, backup: backup, rejoin: rejoin})
+func NewChatPrefix(prefix string, owner Owner, rejoin Rejoin) ChatPrefix {
+	chatKeys.add(declaration{name: prefix, isPrefix: true, owner: owner, rejoin: rejoin})
 	return ChatPrefix{prefix}
 }
 

@@ -21,18 +21,18 @@ const (
 type Profile struct{ name string }
 
 // NewProfile declares a value that the profile has once.
-func NewProfile(name string, backup Backup, restore Restore) Profile {
-	profileKeys.add(declaration{name: name, backup: backup, restore: restore})
+func NewProfile(name string, owner Owner, restore Restore) Profile {
+	profileKeys.add(declaration{name: name, owner: owner, restore: restore})
 	return Profile{name}
 }
 
 // StoredProfile returns the key for a name that was read from a disk. It declares nothing.
 func StoredProfile(name string) Profile { return Profile{name} }
 
-// AllCopied returns the keys that NewProfile has declared as InBackup, or those declared as InExport.
-func AllCopied(where Backup) (keys []Profile) {
+// AllOf returns the keys that NewProfile has declared with an owner.
+func AllOf(owner Owner) (keys []Profile) {
 	for _, d := range profileKeys {
-		if !d.isPrefix && d.backup&where != 0 {
+		if !d.isPrefix && d.owner == owner {
 			keys = append(keys, Profile{d.name})
 		}
 	}
@@ -55,11 +55,14 @@ func (k Profile) String() string { return k.name }
 // Compare orders keys by name.
 func (k Profile) Compare(other Profile) int { return strings.Compare(k.name, other.name) }
 
+// Owner returns whose the value is, or zero if nobody declares its name.
+func (k Profile) Owner() Owner { return profileKeys.find(k.name).owner }
+
 // IsInBackupOf reports whether the value is about the chat, and is copied into backups with it.
 func (k Profile) IsInBackupOf(chat demes.ChatID) bool {
 	d := profileKeys.find(k.name)
 	isAboutChat := d.isPerChat && strings.HasPrefix(k.name, d.name+chat.String())
-	return isAboutChat && d.backup&InBackup != 0
+	return isAboutChat && d.owner != OfDevice
 }
 
 // MarshalText returns the stored name.
@@ -74,9 +77,9 @@ func (k *Profile) UnmarshalText(name []byte) error {
 // ProfilePrefix stands for all of the profile's keys with one prefix.
 type ProfilePrefix struct{ prefix string }
 
-// NewProfilePrefix declares all names with a prefix. They are always NotInBackup and KeptOnRestore.
+// NewProfilePrefix declares all names with a prefix. They are always OfDevice and KeptOnRestore.
 func NewProfilePrefix(prefix string) ProfilePrefix {
-	profileKeys.add(declaration{name: prefix, isPrefix: true, backup: NotInBackup, restore: KeptOnRestore})
+	profileKeys.add(declaration{name: prefix, isPrefix: true, owner: OfDevice, restore: KeptOnRestore})
 	return ProfilePrefix{prefix}
 }
 
@@ -93,8 +96,8 @@ func (p ProfilePrefix) Cut(k Profile) (suffix string, ok bool) {
 type PerChat struct{ prefix string }
 
 // NewPerChat declares the names that consist of the prefix, a chat's id, and any further words.
-func NewPerChat(prefix string, backup Backup) PerChat {
-	profileKeys.add(declaration{name: prefix, isPrefix: true, isPerChat: true, backup: backup, restore: KeptOnRestore})
+func NewPerChat(prefix string, owner Owner) PerChat {
+	profileKeys.add(declaration{name: prefix, isPrefix: true, isPerChat: true, owner: owner, restore: KeptOnRestore})
 	return PerChat{prefix}
 }
 

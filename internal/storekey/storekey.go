@@ -1,7 +1,7 @@
-// Package storekey declares the keys of small stored values, each with what happens to its value.
+// Package storekey is the table of what a profile stores: whose each value is, and what happens to it.
 //
 // The package that owns a value declares its key once, in a package-level variable. The store takes only keys.
-// Backups, restores and rejoins follow the declarations, and have no lists of their own.
+// Backups, moves, further devices, the account file and rejoins follow the declarations, and have no lists of their own.
 //
 //	declared by       written with           deleted
 //	NewChat           the chat's turn        with the chat
@@ -18,27 +18,30 @@ import (
 	"strings"
 )
 
-// Backup says which files have a copy of a value. Restoring such a file writes the value back.
-type Backup uint8
+// Owner says whose a value is, and so where it travels.
+type Owner uint8
 
 const (
-	// NotInBackup is for secrets, and for what makes sense only on the device that wrote it.
-	NotInBackup Backup = 1 << iota
-	// InBackup copies the value into backups.
-	InBackup
-	// InExport copies a value of the profile into the exported account, which every backup contains. It is for the
-	// user's settings. The oldest of them are InBackup too, where old backups have them.
-	InExport
-	// SavedByOwner says that the owner's own code puts the data into exports or backups, in another form.
-	SavedByOwner
+	// OfDevice is for secrets, and for what makes sense only on the device that wrote it. It never leaves that.
+	OfDevice Owner = iota + 1
+	// OfChat travels with its chat, in a backup or a move.
+	OfChat
+	// OfAccount is in the account's document (profile.Document), on which a person's devices agree.
+	OfAccount
+	// Setting is in the account's document too. A new device starts with it, and then changes it only for itself.
+	Setting
 )
+
+func (o Owner) String() string {
+	return [...]string{OfDevice: "OfDevice", OfChat: "OfChat", OfAccount: "OfAccount", Setting: "Setting"}[o]
+}
 
 // declaration is that of one name, or of all names with a prefix.
 type declaration struct {
 	name      string
 	isPrefix  bool
 	isPerChat bool
-	backup    Backup
+	owner     Owner
 	rejoin    Rejoin
 	restore   Restore
 }
@@ -52,8 +55,11 @@ type registry []declaration
 
 var chatKeys, profileKeys registry
 
-// add panics if a name would have two declarations.
+// add panics if a name would have no owner, or two declarations.
 func (r *registry) add(d declaration) {
+	if d.owner == 0 {
+		panic(fmt.Sprintf("storekey: %q has no owner", d.name))
+	}
 	for _, other := range *r {
 		if other.covers(d.name) || d.covers(other.name) {
 			panic(fmt.Sprintf("storekey: %q overlaps with %q", d.name, other.name))
@@ -80,6 +86,9 @@ func Declarations() string {
 			lines = append(lines, table+" "+d.describe()+"\n")
 		}
 	}
+	for name, owner := range Tables {
+		lines = append(lines, fmt.Sprintf("table %q %s\n", name, owner))
+	}
 	slices.Sort(lines)
 	return strings.Join(lines, "")
 }
@@ -88,8 +97,6 @@ func (d declaration) describe() string {
 	var words []string
 	for word, applies := range map[string]bool{
 		"Prefix": d.isPrefix && !d.isPerChat, "PerChat": d.isPerChat,
-		"NotInBackup": d.backup&NotInBackup != 0, "InBackup": d.backup&InBackup != 0,
-		"InExport": d.backup&InExport != 0, "SavedByOwner": d.backup&SavedByOwner != 0,
 		"KeptOnRejoin": d.rejoin == KeptOnRejoin, "DeletedOnRejoin": d.rejoin == DeletedOnRejoin,
 		"KeptOnRestore": d.restore == KeptOnRestore, "DeletedOnRestore": d.restore == DeletedOnRestore,
 	} {
@@ -98,5 +105,5 @@ func (d declaration) describe() string {
 		}
 	}
 	slices.Sort(words)
-	return fmt.Sprintf("%q %s", d.name, strings.Join(words, " "))
+	return fmt.Sprintf("%q %s %s", d.name, d.owner, strings.Join(words, " "))
 }

@@ -11,20 +11,21 @@ func TestANameCannotBeDeclaredTwice(t *testing.T) {
 	for _, second := range []declaration{{name: "read"}, {name: "name:ann"}, {name: "re", isPrefix: true}, {name: "name:a", isPrefix: true}} {
 		t.Run(second.name, func(t *testing.T) {
 			keys := registry{{name: "read"}, {name: "name:", isPrefix: true}}
-			keys.add(declaration{name: "reads"})
+			keys.add(declaration{name: "reads", owner: OfChat})
 			defer func() {
 				if recover() == nil {
 					t.Error("it was accepted")
 				}
 			}()
+			second.owner = OfChat
 			keys.add(second)
 		})
 	}
 }
 
 var (
-	drafts  = NewPerChat("draft ", InBackup)
-	secrets = NewPerChat("secret ", NotInBackup)
+	drafts  = NewPerChat("draft ", OfChat)
+	secrets = NewPerChat("secret ", OfDevice)
 )
 
 func TestOnlyDeclaredValuesOfAChatAreInItsBackup(t *testing.T) {

@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129, 0}
+	return file_demes_proto_rawDescGZIP(), []int{128, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148, 0}
+	return file_demes_proto_rawDescGZIP(), []int{147, 0}
 }
 
 type VoterState_Role int32
@@ -540,7 +540,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153, 0}
+	return file_demes_proto_rawDescGZIP(), []int{152, 0}
 }
 
 type JoinAnswer_State int32
@@ -598,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171, 0}
+	return file_demes_proto_rawDescGZIP(), []int{170, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -648,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175, 0}
+	return file_demes_proto_rawDescGZIP(), []int{174, 0}
 }
 
 type Sleep_Minder int32
@@ -697,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176, 0}
+	return file_demes_proto_rawDescGZIP(), []int{175, 0}
 }
 
 // Why there are no notes, or not all.
@@ -762,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187, 0}
+	return file_demes_proto_rawDescGZIP(), []int{186, 0}
 }
 
 type Event struct {
@@ -1216,7 +1216,7 @@ type AccountNews struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Revocations   []*Revocation          `protobuf:"bytes,1,rep,name=revocations,proto3" json:"revocations,omitempty"`         // in the order in which the sender learned them
 	Elsewhere     []*DeviceCert          `protobuf:"bytes,2,rep,name=elsewhere,proto3" json:"elsewhere,omitempty"`             // the receiver's other devices that are only in chats without it
-	Names         []*DeviceName          `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`                     // only between the devices of one account
+	Names         []*DeviceName          `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`                     // only in the account's document
 	MoveAsk       *MoveAsk               `protobuf:"bytes,20,opt,name=move_ask,json=moveAsk,proto3" json:"move_ask,omitempty"` // each of these three comes alone
 	MoveAnswer    *MoveAnswer            `protobuf:"bytes,21,opt,name=move_answer,json=moveAnswer,proto3" json:"move_answer,omitempty"`
 	ImportOffer   *ImportOffer           `protobuf:"bytes,22,opt,name=import_offer,json=importOffer,proto3" json:"import_offer,omitempty"`
@@ -1344,14 +1344,13 @@ func (x *ImportOffer) GetImports() []*ImportOffer_Import {
 
 // MoveAsk goes from the old device of a move to the new one, only over a link (spec/members.md#moving).
 type MoveAsk struct {
-	state             protoimpl.MessageState `protogen:"open.v1"`
-	Seed              []byte                 `protobuf:"bytes,1,opt,name=seed,proto3" json:"seed,omitempty"` // of the account
-	Chats             []*MoveAsk_Chat        `protobuf:"bytes,2,rep,name=chats,proto3" json:"chats,omitempty"`
-	Finish            bool                   `protobuf:"varint,3,opt,name=finish,proto3" json:"finish,omitempty"` // revoke the sender
-	WordsSaved        bool                   `protobuf:"varint,4,opt,name=words_saved,json=wordsSaved,proto3" json:"words_saved,omitempty"`
-	StoresAccountFile bool                   `protobuf:"varint,5,opt,name=stores_account_file,json=storesAccountFile,proto3" json:"stores_account_file,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Seed          []byte                 `protobuf:"bytes,1,opt,name=seed,proto3" json:"seed,omitempty"` // of the account
+	Chats         []*MoveAsk_Chat        `protobuf:"bytes,2,rep,name=chats,proto3" json:"chats,omitempty"`
+	Finish        bool                   `protobuf:"varint,3,opt,name=finish,proto3" json:"finish,omitempty"` // revoke the sender
+	WordsSaved    bool                   `protobuf:"varint,4,opt,name=words_saved,json=wordsSaved,proto3" json:"words_saved,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MoveAsk) Reset() {
@@ -1408,13 +1407,6 @@ func (x *MoveAsk) GetFinish() bool {
 func (x *MoveAsk) GetWordsSaved() bool {
 	if x != nil {
 		return x.WordsSaved
-	}
-	return false
-}
-
-func (x *MoveAsk) GetStoresAccountFile() bool {
-	if x != nil {
-		return x.StoresAccountFile
 	}
 	return false
 }
@@ -6957,7 +6949,6 @@ type Frame struct {
 	//	*Frame_Realtime
 	//	*Frame_Power
 	//	*Frame_PowerHeard
-	//	*Frame_Desk
 	//	*Frame_Call
 	//	*Frame_Mailbox
 	//	*Frame_Offer
@@ -7288,15 +7279,6 @@ func (x *Frame) GetPowerHeard() *PowerHeard {
 	return nil
 }
 
-func (x *Frame) GetDesk() *Desk {
-	if x != nil {
-		if x, ok := x.Kind.(*Frame_Desk); ok {
-			return x.Desk
-		}
-	}
-	return nil
-}
-
 func (x *Frame) GetCall() *CallPresence {
 	if x != nil {
 		if x, ok := x.Kind.(*Frame_Call); ok {
@@ -7532,10 +7514,6 @@ type Frame_PowerHeard struct {
 	PowerHeard *PowerHeard `protobuf:"bytes,51,opt,name=power_heard,json=powerHeard,proto3,oneof"`
 }
 
-type Frame_Desk struct {
-	Desk *Desk `protobuf:"bytes,60,opt,name=desk,proto3,oneof"` // only between the devices of one account
-}
-
 type Frame_Call struct {
 	Call *CallPresence `protobuf:"bytes,70,opt,name=call,proto3,oneof"`
 }
@@ -7553,7 +7531,7 @@ type Frame_Ways struct {
 }
 
 type Frame_AccountSync struct {
-	AccountSync *AccountSync `protobuf:"bytes,83,opt,name=account_sync,json=accountSync,proto3,oneof"` // only in a Dispatch, between the devices of one account
+	AccountSync *AccountSync `protobuf:"bytes,83,opt,name=account_sync,json=accountSync,proto3,oneof"` // between the devices of one account; on a link it names no chat
 }
 
 type Frame_Place struct {
@@ -7641,8 +7619,6 @@ func (*Frame_Realtime) isFrame_Kind() {}
 func (*Frame_Power) isFrame_Kind() {}
 
 func (*Frame_PowerHeard) isFrame_Kind() {}
-
-func (*Frame_Desk) isFrame_Kind() {}
 
 func (*Frame_Call) isFrame_Kind() {}
 
@@ -8903,75 +8879,6 @@ func (x *CallFeedback) GetKeyFrame() bool {
 	return false
 }
 
-// Desk compares or carries what a person keeps about a chat (spec/contents.md#preferences).
-type Desk struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Hash          []byte                 `protobuf:"bytes,1,opt,name=hash,proto3" json:"hash,omitempty"`     // alone: of the stamps of the sender's desk
-	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`       // X-Wing: asks for the receiver's desk
-	Sealed        []byte                 `protobuf:"bytes,3,opt,name=sealed,proto3" json:"sealed,omitempty"` // the sender's desk, encrypted to the receiver's key
-	Plain         []byte                 `protobuf:"bytes,4,opt,name=plain,proto3" json:"plain,omitempty"`   // only in a Dispatch: the sender's desk
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Desk) Reset() {
-	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[92]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Desk) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Desk) ProtoMessage() {}
-
-func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Desk.ProtoReflect.Descriptor instead.
-func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
-}
-
-func (x *Desk) GetHash() []byte {
-	if x != nil {
-		return x.Hash
-	}
-	return nil
-}
-
-func (x *Desk) GetKey() []byte {
-	if x != nil {
-		return x.Key
-	}
-	return nil
-}
-
-func (x *Desk) GetSealed() []byte {
-	if x != nil {
-		return x.Sealed
-	}
-	return nil
-}
-
-func (x *Desk) GetPlain() []byte {
-	if x != nil {
-		return x.Plain
-	}
-	return nil
-}
-
 // DeletionsAsk asks which messages of the sender's earlier membership were deleted while it was out.
 type DeletionsAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8984,7 +8891,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8996,7 +8903,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9009,7 +8916,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -9044,7 +8951,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9056,7 +8963,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9069,7 +8976,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -9104,7 +9011,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9116,7 +9023,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9129,7 +9036,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -9157,7 +9064,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9169,7 +9076,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9182,7 +9089,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -9213,7 +9120,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9225,7 +9132,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9238,7 +9145,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -9284,7 +9191,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9296,7 +9203,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9309,7 +9216,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -9366,7 +9273,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9378,7 +9285,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9391,7 +9298,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -9425,7 +9332,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9437,7 +9344,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9450,7 +9357,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9463,7 +9370,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9475,7 +9382,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9488,7 +9395,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9508,7 +9415,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9520,7 +9427,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9533,7 +9440,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9561,7 +9468,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9573,7 +9480,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9586,7 +9493,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9614,7 +9521,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9626,7 +9533,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9639,7 +9546,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9669,7 +9576,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9681,7 +9588,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9694,7 +9601,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9738,7 +9645,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9750,7 +9657,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9763,7 +9670,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9813,7 +9720,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9825,7 +9732,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9838,7 +9745,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9874,7 +9781,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9886,7 +9793,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9899,7 +9806,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9925,7 +9832,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9937,7 +9844,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9950,7 +9857,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9972,7 +9879,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9984,7 +9891,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9997,7 +9904,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -10027,7 +9934,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10039,7 +9946,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10052,7 +9959,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -10096,7 +10003,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10108,7 +10015,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10121,7 +10028,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -10162,7 +10069,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10174,7 +10081,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10187,7 +10094,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -10215,7 +10122,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10227,7 +10134,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10240,7 +10147,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -10318,7 +10225,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10330,7 +10237,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10343,7 +10250,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Origin) GetState() *State {
@@ -10379,7 +10286,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10391,7 +10298,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10404,7 +10311,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10512,7 +10419,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10524,7 +10431,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10537,7 +10444,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10638,7 +10545,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10650,7 +10557,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10663,7 +10570,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10711,7 +10618,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10723,7 +10630,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10736,7 +10643,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10758,7 +10665,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10770,7 +10677,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10783,7 +10690,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10817,7 +10724,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10829,7 +10736,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10842,7 +10749,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10863,7 +10770,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10875,7 +10782,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10888,7 +10795,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10923,7 +10830,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10935,7 +10842,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10948,7 +10855,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10977,7 +10884,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10989,7 +10896,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11002,7 +10909,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -11037,7 +10944,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11049,7 +10956,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11062,7 +10969,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -11087,7 +10994,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11099,7 +11006,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11112,7 +11019,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -11180,7 +11087,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11192,7 +11099,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11205,7 +11112,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -11271,7 +11178,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11283,7 +11190,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11296,7 +11203,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -11339,7 +11246,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11351,7 +11258,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11364,7 +11271,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -11401,7 +11308,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11413,7 +11320,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11426,7 +11333,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11468,7 +11375,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11480,7 +11387,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11493,7 +11400,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11524,7 +11431,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11536,7 +11443,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11549,7 +11456,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11598,7 +11505,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11610,7 +11517,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11623,7 +11530,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11651,7 +11558,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11663,7 +11570,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11676,7 +11583,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11713,7 +11620,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11725,7 +11632,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11738,7 +11645,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11823,7 +11730,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11835,7 +11742,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11848,7 +11755,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11881,7 +11788,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11893,7 +11800,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11906,7 +11813,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11921,7 +11828,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11933,7 +11840,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11946,7 +11853,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11983,7 +11890,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11995,7 +11902,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12008,7 +11915,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -12054,7 +11961,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12066,7 +11973,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12079,7 +11986,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -12093,7 +12000,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12105,7 +12012,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12118,7 +12025,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -12146,7 +12053,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12158,7 +12065,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12171,7 +12078,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -12198,7 +12105,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12210,7 +12117,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12223,7 +12130,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -12250,7 +12157,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12262,7 +12169,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12275,7 +12182,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -12346,7 +12253,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12358,7 +12265,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12371,7 +12278,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12433,7 +12340,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12445,7 +12352,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12458,7 +12365,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12682,7 +12589,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12694,7 +12601,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12707,7 +12614,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12744,7 +12651,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12756,7 +12663,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12769,7 +12676,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12900,7 +12807,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12912,7 +12819,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12925,7 +12832,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12969,7 +12876,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12981,7 +12888,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12994,7 +12901,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -13039,7 +12946,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13051,7 +12958,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13064,7 +12971,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -13116,7 +13023,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13128,7 +13035,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13141,7 +13048,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -13193,7 +13100,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13205,7 +13112,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13218,7 +13125,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -13309,7 +13216,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13321,7 +13228,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13334,7 +13241,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -13361,7 +13268,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13373,7 +13280,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13386,7 +13293,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -13407,7 +13314,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13419,7 +13326,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13432,7 +13339,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13449,18 +13356,19 @@ func (x *PreparedJoin) GetLetter() []byte {
 	return nil
 }
 
-// AccountSync is what JoinAsk.consent and JoinAsk.own carry over a connection (spec/members.md#dispatches).
+// AccountSync compares and carries parts of the account's document (spec/members.md#the-accounts-document).
+// It retires Desk, JoinAsk.consent, and AccountNews.names on a link.
 type AccountSync struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Consent       [][]byte               `protobuf:"bytes,1,rep,name=consent,proto3" json:"consent,omitempty"` // all parts; they are merged first
-	Chats         []*AddedChat           `protobuf:"bytes,2,rep,name=chats,proto3" json:"chats,omitempty"`     // with a mailbox, and without the receiver
+	Parts         []*AccountSync_Part    `protobuf:"bytes,3,rep,name=parts,proto3" json:"parts,omitempty"`
+	Key           []byte                 `protobuf:"bytes,4,opt,name=key,proto3" json:"key,omitempty"` // X-Wing; only in the first frames on a link
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13472,7 +13380,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13485,19 +13393,19 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
-func (x *AccountSync) GetConsent() [][]byte {
+func (x *AccountSync) GetParts() []*AccountSync_Part {
 	if x != nil {
-		return x.Consent
+		return x.Parts
 	}
 	return nil
 }
 
-func (x *AccountSync) GetChats() []*AddedChat {
+func (x *AccountSync) GetKey() []byte {
 	if x != nil {
-		return x.Chats
+		return x.Key
 	}
 	return nil
 }
@@ -13519,7 +13427,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13531,7 +13439,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13544,7 +13452,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13616,7 +13524,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13628,7 +13536,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13641,7 +13549,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13686,7 +13594,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13698,7 +13606,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13711,7 +13619,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13760,7 +13668,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13772,7 +13680,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13785,7 +13693,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13815,7 +13723,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13827,7 +13735,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13840,7 +13748,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13884,7 +13792,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13896,7 +13804,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13909,7 +13817,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13963,7 +13871,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13975,7 +13883,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13988,7 +13896,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -14047,7 +13955,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14059,7 +13967,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14072,7 +13980,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -14126,9 +14034,8 @@ type JoinAsk struct {
 	Device        *DeviceAsk             `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`                               // instead of a request
 	Returns       bool                   `protobuf:"varint,4,opt,name=returns,proto3" json:"returns,omitempty"`                            // the person was a member; if that is over, refuse this and do not treat it as a knock
 	Offer         *Link                  `protobuf:"bytes,5,opt,name=offer,proto3" json:"offer,omitempty"`                                 // instead of a request: an invite for the receiver (spec/members.md#offers)
-	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`                                     // instead of a request: a chat of another device of the receiver's account
+	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`                                     // instead of a request: a chat that the receiver has left with its person, who is back
 	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`                                 // instead of a request: a chat of a revoked device of the receiver's account
-	Consent       []byte                 `protobuf:"bytes,8,opt,name=consent,proto3" json:"consent,omitempty"`                             // instead of a request: blocks and requests of the receiver's account (spec/members.md#consent)
 	Card          *Card                  `protobuf:"bytes,9,opt,name=card,proto3" json:"card,omitempty"`                                   // alone, or with the request of a device that enters again
 	Revocations   []*Revocation          `protobuf:"bytes,10,rep,name=revocations,proto3" json:"revocations,omitempty"`                    // with the request of a device that returns: those of its account
 	BeganMs       int64                  `protobuf:"varint,11,opt,name=began_ms,json=beganMs,proto3" json:"began_ms,omitempty"`            // when the user began the join, by the joiner's clock; 0: just now
@@ -14140,7 +14047,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14152,7 +14059,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14165,7 +14072,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -14213,13 +14120,6 @@ func (x *JoinAsk) GetOwn() *AddedChat {
 func (x *JoinAsk) GetPlace() *AddedChat {
 	if x != nil {
 		return x.Place
-	}
-	return nil
-}
-
-func (x *JoinAsk) GetConsent() []byte {
-	if x != nil {
-		return x.Consent
 	}
 	return nil
 }
@@ -14283,7 +14183,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14295,7 +14195,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14308,7 +14208,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Card) GetChat() []byte {
@@ -14421,7 +14321,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14433,7 +14333,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14446,7 +14346,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14484,7 +14384,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14496,7 +14396,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14509,7 +14409,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14567,7 +14467,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14579,7 +14479,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14592,7 +14492,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14647,7 +14547,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14659,7 +14559,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14672,7 +14572,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14819,18 +14719,14 @@ func (x *JoinAnswer) GetAccountFile() []byte {
 type DeviceAdded struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Cert          *DeviceCert            `protobuf:"bytes,1,opt,name=cert,proto3" json:"cert,omitempty"`
-	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`         // the person's
-	Chats         []*AddedChat           `protobuf:"bytes,3,rep,name=chats,proto3" json:"chats,omitempty"`       // that the new device can join without an invite
-	Verified      []byte                 `protobuf:"bytes,4,opt,name=verified,proto3" json:"verified,omitempty"` // the people whose safety numbers the person has compared
-	Consent       []byte                 `protobuf:"bytes,5,opt,name=consent,proto3" json:"consent,omitempty"`   // as in JoinAsk
-	Network       []byte                 `protobuf:"bytes,6,opt,name=network,proto3" json:"network,omitempty"`   // JSON, as in an account file: whether the DHT and the router may be asked. Retires nothing: no field had that choice
+	Account       []byte                 `protobuf:"bytes,7,opt,name=account,proto3" json:"account,omitempty"` // an exported account without its seed. It retires name, chats, verified, consent and network
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14842,7 +14738,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14855,7 +14751,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14865,37 +14761,9 @@ func (x *DeviceAdded) GetCert() *DeviceCert {
 	return nil
 }
 
-func (x *DeviceAdded) GetName() string {
+func (x *DeviceAdded) GetAccount() []byte {
 	if x != nil {
-		return x.Name
-	}
-	return ""
-}
-
-func (x *DeviceAdded) GetChats() []*AddedChat {
-	if x != nil {
-		return x.Chats
-	}
-	return nil
-}
-
-func (x *DeviceAdded) GetVerified() []byte {
-	if x != nil {
-		return x.Verified
-	}
-	return nil
-}
-
-func (x *DeviceAdded) GetConsent() []byte {
-	if x != nil {
-		return x.Consent
-	}
-	return nil
-}
-
-func (x *DeviceAdded) GetNetwork() []byte {
-	if x != nil {
-		return x.Network
+		return x.Account
 	}
 	return nil
 }
@@ -14917,7 +14785,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14929,7 +14797,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14942,7 +14810,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -15025,7 +14893,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15037,7 +14905,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15050,7 +14918,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -15134,7 +15002,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15146,7 +15014,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15159,7 +15027,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -15241,7 +15109,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15253,7 +15121,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15266,7 +15134,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15379,7 +15247,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15391,7 +15259,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15404,7 +15272,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15488,7 +15356,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15500,7 +15368,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15513,7 +15381,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15540,7 +15408,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15552,7 +15420,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15565,7 +15433,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15592,7 +15460,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15604,7 +15472,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15617,7 +15485,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15640,7 +15508,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15652,7 +15520,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15665,7 +15533,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15707,7 +15575,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15719,7 +15587,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15732,7 +15600,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15761,7 +15629,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15773,7 +15641,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15786,7 +15654,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15822,7 +15690,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15834,7 +15702,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15847,7 +15715,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15886,7 +15754,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15898,7 +15766,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15911,7 +15779,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15975,7 +15843,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15987,7 +15855,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16000,7 +15868,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -16030,7 +15898,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16042,7 +15910,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16055,7 +15923,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -16104,7 +15972,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16116,7 +15984,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16129,7 +15997,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -16164,7 +16032,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16176,7 +16044,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16189,7 +16057,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -16217,7 +16085,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16229,7 +16097,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16242,7 +16110,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -16262,7 +16130,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16274,7 +16142,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16287,7 +16155,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{191}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -16315,7 +16183,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16327,7 +16195,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16340,7 +16208,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{192}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16372,7 +16240,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16384,7 +16252,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16397,7 +16265,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{193}
+	return file_demes_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16466,7 +16334,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16478,7 +16346,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16491,7 +16359,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{194}
+	return file_demes_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16564,7 +16432,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16576,7 +16444,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16589,7 +16457,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{195}
+	return file_demes_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16637,7 +16505,7 @@ type ImportOffer_Import struct {
 
 func (x *ImportOffer_Import) Reset() {
 	*x = ImportOffer_Import{}
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16649,7 +16517,7 @@ func (x *ImportOffer_Import) String() string {
 func (*ImportOffer_Import) ProtoMessage() {}
 
 func (x *ImportOffer_Import) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16693,7 +16561,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16705,7 +16573,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16777,7 +16645,7 @@ type MoveAnswer_Chat struct {
 
 func (x *MoveAnswer_Chat) Reset() {
 	*x = MoveAnswer_Chat{}
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16789,7 +16657,7 @@ func (x *MoveAnswer_Chat) String() string {
 func (*MoveAnswer_Chat) ProtoMessage() {}
 
 func (x *MoveAnswer_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16857,7 +16725,7 @@ type MoveManifest_Value struct {
 
 func (x *MoveManifest_Value) Reset() {
 	*x = MoveManifest_Value{}
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16869,7 +16737,7 @@ func (x *MoveManifest_Value) String() string {
 func (*MoveManifest_Value) ProtoMessage() {}
 
 func (x *MoveManifest_Value) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16909,7 +16777,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16921,7 +16789,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16962,7 +16830,7 @@ type PushNote_Mute struct {
 
 func (x *PushNote_Mute) Reset() {
 	*x = PushNote_Mute{}
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16974,7 +16842,7 @@ func (x *PushNote_Mute) String() string {
 func (*PushNote_Mute) ProtoMessage() {}
 
 func (x *PushNote_Mute) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17002,6 +16870,66 @@ func (x *PushNote_Mute) GetStamp() uint64 {
 		return x.Stamp
 	}
 	return 0
+}
+
+type AccountSync_Part struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Version       []byte                 `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`   // of the sender's
+	Document      []byte                 `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"` // JSON; over a link, encrypted to the receiver's key. Empty: only the version
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AccountSync_Part) Reset() {
+	*x = AccountSync_Part{}
+	mi := &file_demes_proto_msgTypes[201]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AccountSync_Part) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AccountSync_Part) ProtoMessage() {}
+
+func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[201]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AccountSync_Part.ProtoReflect.Descriptor instead.
+func (*AccountSync_Part) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{156, 0}
+}
+
+func (x *AccountSync_Part) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *AccountSync_Part) GetVersion() []byte {
+	if x != nil {
+		return x.Version
+	}
+	return nil
+}
+
+func (x *AccountSync_Part) GetDocument() []byte {
+	if x != nil {
+		return x.Document
+	}
+	return nil
 }
 
 var File_demes_proto protoreflect.FileDescriptor
@@ -17059,21 +16987,20 @@ const file_demes_proto_rawDesc = "" +
 	"\aimports\x18\x01 \x03(\v2\x1c.demes.v1.ImportOffer.ImportR\aimports\x1a,\n" +
 	"\x06Import\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x0e\n" +
-	"\x02id\x18\x02 \x01(\fR\x02id\"\xec\x02\n" +
+	"\x02id\x18\x02 \x01(\fR\x02id\"\xc2\x02\n" +
 	"\aMoveAsk\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\fR\x04seed\x12,\n" +
 	"\x05chats\x18\x02 \x03(\v2\x16.demes.v1.MoveAsk.ChatR\x05chats\x12\x16\n" +
 	"\x06finish\x18\x03 \x01(\bR\x06finish\x12\x1f\n" +
 	"\vwords_saved\x18\x04 \x01(\bR\n" +
-	"wordsSaved\x12.\n" +
-	"\x13stores_account_file\x18\x05 \x01(\bR\x11storesAccountFile\x1a\xb5\x01\n" +
+	"wordsSaved\x1a\xb5\x01\n" +
 	"\x04Chat\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\x04R\bposition\x12\x1b\n" +
 	"\tis_closed\x18\x03 \x01(\bR\bisClosed\x12\x1a\n" +
 	"\bmanifest\x18\x04 \x01(\fR\bmanifest\x12 \n" +
 	"\vpreferences\x18\x05 \x01(\fR\vpreferences\x12&\n" +
-	"\x04wait\x18\x06 \x01(\v2\x12.demes.v1.MoveWaitR\x04wait\"d\n" +
+	"\x04wait\x18\x06 \x01(\v2\x12.demes.v1.MoveWaitR\x04waitJ\x04\b\x05\x10\x06\"d\n" +
 	"\bMoveWait\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x14\n" +
 	"\x05cause\x18\x02 \x01(\tR\x05cause\x12\x14\n" +
@@ -17542,7 +17469,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\xae\x10\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\x8e\x10\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -17577,8 +17504,7 @@ const file_demes_proto_rawDesc = "" +
 	"\brealtime\x18* \x01(\v2\x12.demes.v1.RealtimeH\x00R\brealtime\x12'\n" +
 	"\x05power\x182 \x01(\v2\x0f.demes.v1.PowerH\x00R\x05power\x127\n" +
 	"\vpower_heard\x183 \x01(\v2\x14.demes.v1.PowerHeardH\x00R\n" +
-	"powerHeard\x12$\n" +
-	"\x04desk\x18< \x01(\v2\x0e.demes.v1.DeskH\x00R\x04desk\x12,\n" +
+	"powerHeard\x12,\n" +
 	"\x04call\x18F \x01(\v2\x16.demes.v1.CallPresenceH\x00R\x04call\x12-\n" +
 	"\amailbox\x18P \x01(\v2\x11.demes.v1.MailboxH\x00R\amailbox\x12&\n" +
 	"\x05offer\x18Q \x01(\v2\x0e.demes.v1.LinkH\x00R\x05offer\x12$\n" +
@@ -17592,7 +17518,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"\xc6\x04\n" +
+	"\x04kindJ\x04\b<\x10=\"\xc6\x04\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
@@ -17746,12 +17672,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x05takes\x18\f \x01(\rR\x05takes\"E\n" +
 	"\fCallFeedback\x12\x18\n" +
 	"\amissing\x18\x01 \x03(\rR\amissing\x12\x1b\n" +
-	"\tkey_frame\x18\x02 \x01(\bR\bkeyFrame\"Z\n" +
-	"\x04Desk\x12\x12\n" +
-	"\x04hash\x18\x01 \x01(\fR\x04hash\x12\x10\n" +
-	"\x03key\x18\x02 \x01(\fR\x03key\x12\x16\n" +
-	"\x06sealed\x18\x03 \x01(\fR\x06sealed\x12\x14\n" +
-	"\x05plain\x18\x04 \x01(\fR\x05plain\"l\n" +
+	"\tkey_frame\x18\x02 \x01(\bR\bkeyFrame\"l\n" +
 	"\fDeletionsAsk\x12\"\n" +
 	"\x04held\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04held\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x04R\x04from\x12$\n" +
@@ -18110,10 +18031,14 @@ const file_demes_proto_rawDesc = "" +
 	"\x05links\x18\x01 \x03(\v2\x0e.demes.v1.LinkR\x05links\":\n" +
 	"\fPreparedJoin\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
-	"\x06letter\x18\x02 \x01(\fR\x06letter\"R\n" +
-	"\vAccountSync\x12\x18\n" +
-	"\aconsent\x18\x01 \x03(\fR\aconsent\x12)\n" +
-	"\x05chats\x18\x02 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\"\xe5\x01\n" +
+	"\x06letter\x18\x02 \x01(\fR\x06letter\"\xaf\x01\n" +
+	"\vAccountSync\x120\n" +
+	"\x05parts\x18\x03 \x03(\v2\x1a.demes.v1.AccountSync.PartR\x05parts\x12\x10\n" +
+	"\x03key\x18\x04 \x01(\fR\x03key\x1aP\n" +
+	"\x04Part\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\fR\aversion\x12\x1a\n" +
+	"\bdocument\x18\x03 \x01(\fR\bdocumentJ\x04\b\x01\x10\x02J\x04\b\x02\x10\x03\"\xe5\x01\n" +
 	"\n" +
 	"FileLetter\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -18164,7 +18089,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
 	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x18\n" +
-	"\awatched\x18\x06 \x01(\bR\awatched\"\x92\x04\n" +
+	"\awatched\x18\x06 \x01(\bR\awatched\"\xfe\x03\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -18173,14 +18098,13 @@ const file_demes_proto_rawDesc = "" +
 	"\areturns\x18\x04 \x01(\bR\areturns\x12$\n" +
 	"\x05offer\x18\x05 \x01(\v2\x0e.demes.v1.LinkR\x05offer\x12%\n" +
 	"\x03own\x18\x06 \x01(\v2\x13.demes.v1.AddedChatR\x03own\x12)\n" +
-	"\x05place\x18\a \x01(\v2\x13.demes.v1.AddedChatR\x05place\x12\x18\n" +
-	"\aconsent\x18\b \x01(\fR\aconsent\x12\"\n" +
+	"\x05place\x18\a \x01(\v2\x13.demes.v1.AddedChatR\x05place\x12\"\n" +
 	"\x04card\x18\t \x01(\v2\x0e.demes.v1.CardR\x04card\x126\n" +
 	"\vrevocations\x18\n" +
 	" \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x12\x19\n" +
 	"\bbegan_ms\x18\v \x01(\x03R\abeganMs\x12(\n" +
 	"\x05serve\x18\f \x01(\v2\x12.demes.v1.ServeAskR\x05serve\x12;\n" +
-	"\faccount_file\x18\x14 \x01(\v2\x18.demes.v1.AccountFileAskR\vaccountFile\"\x88\x03\n" +
+	"\faccount_file\x18\x14 \x01(\v2\x18.demes.v1.AccountFileAskR\vaccountFileJ\x04\b\b\x10\t\"\x88\x03\n" +
 	"\x04Card\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05proof\x18\x02 \x01(\fR\x05proof\x12\"\n" +
@@ -18243,14 +18167,10 @@ const file_demes_proto_rawDesc = "" +
 	"\aWAITING\x10\x02\x12\v\n" +
 	"\aWELCOME\x10\x03\x12\v\n" +
 	"\aREFUSED\x10\x04\x12\f\n" +
-	"\bREFERRED\x10\x05\"\xc6\x01\n" +
+	"\bREFERRED\x10\x05\"W\n" +
 	"\vDeviceAdded\x12(\n" +
-	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\x12)\n" +
-	"\x05chats\x18\x03 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\x12\x1a\n" +
-	"\bverified\x18\x04 \x01(\fR\bverified\x12\x18\n" +
-	"\aconsent\x18\x05 \x01(\fR\aconsent\x12\x18\n" +
-	"\anetwork\x18\x06 \x01(\fR\anetwork\"\xf9\x01\n" +
+	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x18\n" +
+	"\aaccount\x18\a \x01(\fR\aaccountJ\x04\b\x02\x10\a\"\xf9\x01\n" +
 	"\tAddedChat\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05suite\x18\x02 \x01(\rR\x05suite\x12\x14\n" +
@@ -18542,116 +18462,116 @@ var file_demes_proto_goTypes = []any{
 	(*CallRelay)(nil),          // 103: demes.v1.CallRelay
 	(*CallBeat)(nil),           // 104: demes.v1.CallBeat
 	(*CallFeedback)(nil),       // 105: demes.v1.CallFeedback
-	(*Desk)(nil),               // 106: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 107: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 108: demes.v1.Deletions
-	(*Deletion)(nil),           // 109: demes.v1.Deletion
-	(*Knock)(nil),              // 110: demes.v1.Knock
-	(*SignedHead)(nil),         // 111: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 112: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 113: demes.v1.ProofLetter
-	(*ContinueAsk)(nil),        // 114: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 115: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 116: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 117: demes.v1.Rejoin
-	(*Judge)(nil),              // 118: demes.v1.Judge
-	(*RevealAsk)(nil),          // 119: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 120: demes.v1.Revealed
-	(*Content)(nil),            // 121: demes.v1.Content
-	(*Raft)(nil),               // 122: demes.v1.Raft
-	(*Events)(nil),             // 123: demes.v1.Events
-	(*Appended)(nil),           // 124: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 125: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 126: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 127: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 128: demes.v1.Settled
-	(*Origin)(nil),             // 129: demes.v1.Origin
-	(*SettledEntry)(nil),       // 130: demes.v1.SettledEntry
-	(*Have)(nil),               // 131: demes.v1.Have
-	(*Power)(nil),              // 132: demes.v1.Power
-	(*PowerHeard)(nil),         // 133: demes.v1.PowerHeard
-	(*Version)(nil),            // 134: demes.v1.Version
-	(*Versions)(nil),           // 135: demes.v1.Versions
-	(*VersionKnown)(nil),       // 136: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 137: demes.v1.Fetch
-	(*Suspicion)(nil),          // 138: demes.v1.Suspicion
-	(*Latency)(nil),            // 139: demes.v1.Latency
-	(*Report)(nil),             // 140: demes.v1.Report
-	(*Status)(nil),             // 141: demes.v1.Status
-	(*StatusDelta)(nil),        // 142: demes.v1.StatusDelta
-	(*Cells)(nil),              // 143: demes.v1.Cells
-	(*Forward)(nil),            // 144: demes.v1.Forward
-	(*Forwarded)(nil),          // 145: demes.v1.Forwarded
-	(*Held)(nil),               // 146: demes.v1.Held
-	(*KnownMarks)(nil),         // 147: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 148: demes.v1.Delivered
-	(*Marks)(nil),              // 149: demes.v1.Marks
-	(*Positions)(nil),          // 150: demes.v1.Positions
-	(*Goodbye)(nil),            // 151: demes.v1.Goodbye
-	(*Handover)(nil),           // 152: demes.v1.Handover
-	(*HandoverBody)(nil),       // 153: demes.v1.HandoverBody
-	(*Typing)(nil),             // 154: demes.v1.Typing
-	(*Hint)(nil),               // 155: demes.v1.Hint
-	(*Realtime)(nil),           // 156: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 157: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 158: demes.v1.Mailbox
-	(*Letter)(nil),             // 159: demes.v1.Letter
-	(*LetterBody)(nil),         // 160: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 161: demes.v1.Acceptance
-	(*Slip)(nil),               // 162: demes.v1.Slip
-	(*Expulsion)(nil),          // 163: demes.v1.Expulsion
-	(*Subscription)(nil),       // 164: demes.v1.Subscription
-	(*Side)(nil),               // 165: demes.v1.Side
-	(*CouncilLetter)(nil),      // 166: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 167: demes.v1.VoterState
-	(*Dispatch)(nil),           // 168: demes.v1.Dispatch
-	(*Prepared)(nil),           // 169: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 170: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 171: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 172: demes.v1.FileLetter
-	(*FilePart)(nil),           // 173: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 174: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 175: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 176: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 177: demes.v1.Enclosed
-	(*Beat)(nil),               // 178: demes.v1.Beat
-	(*Hosting)(nil),            // 179: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 180: demes.v1.JoinAsk
-	(*Card)(nil),               // 181: demes.v1.Card
-	(*Admission)(nil),          // 182: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 183: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 184: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 185: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 186: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 187: demes.v1.AddedChat
-	(*Contact)(nil),            // 188: demes.v1.Contact
-	(*Ways)(nil),               // 189: demes.v1.Ways
-	(*Sleep)(nil),              // 190: demes.v1.Sleep
-	(*FileAsk)(nil),            // 191: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 192: demes.v1.ListChanges
-	(*ListRow)(nil),            // 193: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 194: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 195: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 196: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 197: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 198: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 199: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 200: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 201: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 202: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 203: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 204: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 205: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 206: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 207: demes.v1.FileKnown
-	(*Link)(nil),               // 208: demes.v1.Link
-	(*DeviceLink)(nil),         // 209: demes.v1.DeviceLink
-	(*ImportOffer_Import)(nil), // 210: demes.v1.ImportOffer.Import
-	(*MoveAsk_Chat)(nil),       // 211: demes.v1.MoveAsk.Chat
-	(*MoveAnswer_Chat)(nil),    // 212: demes.v1.MoveAnswer.Chat
-	(*MoveManifest_Value)(nil), // 213: demes.v1.MoveManifest.Value
-	(*Previews_Reader)(nil),    // 214: demes.v1.Previews.Reader
-	(*PushNote_Mute)(nil),      // 215: demes.v1.PushNote.Mute
+	(*DeletionsAsk)(nil),       // 106: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 107: demes.v1.Deletions
+	(*Deletion)(nil),           // 108: demes.v1.Deletion
+	(*Knock)(nil),              // 109: demes.v1.Knock
+	(*SignedHead)(nil),         // 110: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 111: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 112: demes.v1.ProofLetter
+	(*ContinueAsk)(nil),        // 113: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 114: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 115: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 116: demes.v1.Rejoin
+	(*Judge)(nil),              // 117: demes.v1.Judge
+	(*RevealAsk)(nil),          // 118: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 119: demes.v1.Revealed
+	(*Content)(nil),            // 120: demes.v1.Content
+	(*Raft)(nil),               // 121: demes.v1.Raft
+	(*Events)(nil),             // 122: demes.v1.Events
+	(*Appended)(nil),           // 123: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 124: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 125: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 126: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 127: demes.v1.Settled
+	(*Origin)(nil),             // 128: demes.v1.Origin
+	(*SettledEntry)(nil),       // 129: demes.v1.SettledEntry
+	(*Have)(nil),               // 130: demes.v1.Have
+	(*Power)(nil),              // 131: demes.v1.Power
+	(*PowerHeard)(nil),         // 132: demes.v1.PowerHeard
+	(*Version)(nil),            // 133: demes.v1.Version
+	(*Versions)(nil),           // 134: demes.v1.Versions
+	(*VersionKnown)(nil),       // 135: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 136: demes.v1.Fetch
+	(*Suspicion)(nil),          // 137: demes.v1.Suspicion
+	(*Latency)(nil),            // 138: demes.v1.Latency
+	(*Report)(nil),             // 139: demes.v1.Report
+	(*Status)(nil),             // 140: demes.v1.Status
+	(*StatusDelta)(nil),        // 141: demes.v1.StatusDelta
+	(*Cells)(nil),              // 142: demes.v1.Cells
+	(*Forward)(nil),            // 143: demes.v1.Forward
+	(*Forwarded)(nil),          // 144: demes.v1.Forwarded
+	(*Held)(nil),               // 145: demes.v1.Held
+	(*KnownMarks)(nil),         // 146: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 147: demes.v1.Delivered
+	(*Marks)(nil),              // 148: demes.v1.Marks
+	(*Positions)(nil),          // 149: demes.v1.Positions
+	(*Goodbye)(nil),            // 150: demes.v1.Goodbye
+	(*Handover)(nil),           // 151: demes.v1.Handover
+	(*HandoverBody)(nil),       // 152: demes.v1.HandoverBody
+	(*Typing)(nil),             // 153: demes.v1.Typing
+	(*Hint)(nil),               // 154: demes.v1.Hint
+	(*Realtime)(nil),           // 155: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 156: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 157: demes.v1.Mailbox
+	(*Letter)(nil),             // 158: demes.v1.Letter
+	(*LetterBody)(nil),         // 159: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 160: demes.v1.Acceptance
+	(*Slip)(nil),               // 161: demes.v1.Slip
+	(*Expulsion)(nil),          // 162: demes.v1.Expulsion
+	(*Subscription)(nil),       // 163: demes.v1.Subscription
+	(*Side)(nil),               // 164: demes.v1.Side
+	(*CouncilLetter)(nil),      // 165: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 166: demes.v1.VoterState
+	(*Dispatch)(nil),           // 167: demes.v1.Dispatch
+	(*Prepared)(nil),           // 168: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 169: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 170: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 171: demes.v1.FileLetter
+	(*FilePart)(nil),           // 172: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 173: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 174: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 175: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 176: demes.v1.Enclosed
+	(*Beat)(nil),               // 177: demes.v1.Beat
+	(*Hosting)(nil),            // 178: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 179: demes.v1.JoinAsk
+	(*Card)(nil),               // 180: demes.v1.Card
+	(*Admission)(nil),          // 181: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 182: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 183: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 184: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 185: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 186: demes.v1.AddedChat
+	(*Contact)(nil),            // 187: demes.v1.Contact
+	(*Ways)(nil),               // 188: demes.v1.Ways
+	(*Sleep)(nil),              // 189: demes.v1.Sleep
+	(*FileAsk)(nil),            // 190: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 191: demes.v1.ListChanges
+	(*ListRow)(nil),            // 192: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 193: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 194: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 195: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 196: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 197: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 198: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 199: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 200: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 201: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 202: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 203: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 204: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 205: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 206: demes.v1.FileKnown
+	(*Link)(nil),               // 207: demes.v1.Link
+	(*DeviceLink)(nil),         // 208: demes.v1.DeviceLink
+	(*ImportOffer_Import)(nil), // 209: demes.v1.ImportOffer.Import
+	(*MoveAsk_Chat)(nil),       // 210: demes.v1.MoveAsk.Chat
+	(*MoveAnswer_Chat)(nil),    // 211: demes.v1.MoveAnswer.Chat
+	(*MoveManifest_Value)(nil), // 212: demes.v1.MoveManifest.Value
+	(*Previews_Reader)(nil),    // 213: demes.v1.Previews.Reader
+	(*PushNote_Mute)(nil),      // 214: demes.v1.PushNote.Mute
+	(*AccountSync_Part)(nil),   // 215: demes.v1.AccountSync.Part
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -18664,12 +18584,12 @@ var file_demes_proto_depIdxs = []int32{
 	22,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
 	24,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
 	21,  // 9: demes.v1.AccountNews.import_offer:type_name -> demes.v1.ImportOffer
-	210, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
-	211, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
-	212, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
+	209, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
+	210, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	211, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
 	75,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
-	213, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
-	206, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
+	212, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
+	205, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
 	18,  // 16: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
 	30,  // 17: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
 	31,  // 18: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
@@ -18708,7 +18628,7 @@ var file_demes_proto_depIdxs = []int32{
 	65,  // 51: demes.v1.Amend.action:type_name -> demes.v1.Action
 	72,  // 52: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	74,  // 53: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	158, // 54: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	157, // 54: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	73,  // 55: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
 	18,  // 56: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	14,  // 57: demes.v1.Entry.event:type_name -> demes.v1.Event
@@ -18733,224 +18653,222 @@ var file_demes_proto_depIdxs = []int32{
 	80,  // 76: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	14,  // 77: demes.v1.Base.found:type_name -> demes.v1.Event
 	91,  // 78: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	182, // 79: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	181, // 79: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	45,  // 80: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	91,  // 81: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	158, // 82: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	157, // 82: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	14,  // 83: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
 	14,  // 84: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	122, // 85: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	123, // 86: demes.v1.Frame.events:type_name -> demes.v1.Events
-	128, // 87: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	131, // 88: demes.v1.Frame.have:type_name -> demes.v1.Have
-	137, // 89: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	138, // 90: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	121, // 85: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	122, // 86: demes.v1.Frame.events:type_name -> demes.v1.Events
+	127, // 87: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	130, // 88: demes.v1.Frame.have:type_name -> demes.v1.Have
+	136, // 89: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	137, // 90: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
 	80,  // 91: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	114, // 92: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	139, // 93: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	141, // 94: demes.v1.Frame.status:type_name -> demes.v1.Status
-	151, // 95: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	152, // 96: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	157, // 97: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	154, // 98: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	149, // 99: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	124, // 100: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	115, // 101: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	116, // 102: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	117, // 103: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	118, // 104: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	119, // 105: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	120, // 106: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	111, // 107: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	110, // 108: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	107, // 109: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	108, // 110: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	156, // 111: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	132, // 112: demes.v1.Frame.power:type_name -> demes.v1.Power
-	133, // 113: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	106, // 114: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	101, // 115: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	158, // 116: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	208, // 117: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	189, // 118: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	171, // 119: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	187, // 120: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	93,  // 121: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	169, // 122: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	170, // 123: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	144, // 124: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	145, // 125: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	155, // 126: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 127: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 128: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	103, // 129: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	95,  // 130: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
-	94,  // 131: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	75,  // 132: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 133: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	214, // 134: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
-	16,  // 135: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	95,  // 136: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	96,  // 137: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	16,  // 138: demes.v1.PushNote.read:type_name -> demes.v1.Mark
-	215, // 139: demes.v1.PushNote.mute:type_name -> demes.v1.PushNote.Mute
-	75,  // 140: demes.v1.PushNote.deleted:type_name -> demes.v1.EventRef
-	208, // 141: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	188, // 142: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 143: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	75,  // 144: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 145: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 146: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	102, // 147: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 148: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 149: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	109, // 150: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 151: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	180, // 152: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	111, // 153: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 154: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	111, // 155: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 156: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 157: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	75,  // 158: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	121, // 159: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	46,  // 160: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	152, // 161: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	14,  // 162: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 163: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	125, // 164: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	150, // 165: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	126, // 166: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	150, // 167: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	126, // 168: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	130, // 169: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 170: demes.v1.Settled.head:type_name -> demes.v1.Head
-	111, // 171: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	129, // 172: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	81,  // 173: demes.v1.Origin.state:type_name -> demes.v1.State
-	14,  // 174: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	28,  // 175: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 176: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 177: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 178: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 179: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	134, // 180: demes.v1.Have.version:type_name -> demes.v1.Version
-	46,  // 181: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	132, // 182: demes.v1.Have.power:type_name -> demes.v1.Power
-	136, // 183: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	134, // 184: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	140, // 185: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	146, // 186: demes.v1.Status.held:type_name -> demes.v1.Held
-	140, // 187: demes.v1.Status.reports:type_name -> demes.v1.Report
-	111, // 188: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	142, // 189: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	143, // 190: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 191: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	150, // 192: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	146, // 193: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	148, // 194: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	150, // 195: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 196: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 197: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	150, // 198: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	150, // 199: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 200: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	75,  // 201: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	75,  // 202: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	131, // 203: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 204: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	128, // 205: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	174, // 206: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	176, // 207: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	180, // 208: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	166, // 209: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	165, // 210: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	92,  // 211: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	150, // 212: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 213: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	161, // 214: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	162, // 215: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	113, // 216: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	126, // 217: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 218: demes.v1.Slip.head:type_name -> demes.v1.Head
-	176, // 219: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	158, // 220: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	163, // 221: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 222: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	176, // 223: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	46,  // 224: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	80,  // 225: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	167, // 226: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	128, // 227: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 228: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	92,  // 229: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	208, // 230: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	187, // 231: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	173, // 232: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	75,  // 233: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	175, // 234: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	107, // 235: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	175, // 236: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	175, // 237: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	130, // 238: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	121, // 239: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	108, // 240: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	90,  // 241: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	129, // 242: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	179, // 243: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 244: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	54,  // 245: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	184, // 246: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	208, // 247: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	187, // 248: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	187, // 249: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	181, // 250: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 251: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	98,  // 252: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	99,  // 253: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 254: demes.v1.Card.head:type_name -> demes.v1.Head
-	182, // 255: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	46,  // 256: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 257: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	89,  // 258: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	188, // 259: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	186, // 260: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	181, // 261: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 262: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 263: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	93,  // 264: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 265: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 266: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	187, // 267: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	188, // 268: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 269: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 270: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	196, // 271: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	204, // 272: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	197, // 273: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	200, // 274: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	192, // 275: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	192, // 276: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	25,  // 277: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
-	193, // 278: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 279: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 280: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 281: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 282: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	75,  // 283: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	203, // 284: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 285: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	202, // 286: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	205, // 287: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	207, // 288: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	188, // 289: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	188, // 290: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	23,  // 291: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
-	292, // [292:292] is the sub-list for method output_type
-	292, // [292:292] is the sub-list for method input_type
-	292, // [292:292] is the sub-list for extension type_name
-	292, // [292:292] is the sub-list for extension extendee
-	0,   // [0:292] is the sub-list for field type_name
+	113, // 92: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	138, // 93: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	140, // 94: demes.v1.Frame.status:type_name -> demes.v1.Status
+	150, // 95: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	151, // 96: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	156, // 97: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	153, // 98: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	148, // 99: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	123, // 100: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	114, // 101: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	115, // 102: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	116, // 103: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	117, // 104: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	118, // 105: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	119, // 106: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	110, // 107: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	109, // 108: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	106, // 109: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	107, // 110: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	155, // 111: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	131, // 112: demes.v1.Frame.power:type_name -> demes.v1.Power
+	132, // 113: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	101, // 114: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	157, // 115: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	207, // 116: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	188, // 117: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	170, // 118: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	186, // 119: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	93,  // 120: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	168, // 121: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	169, // 122: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	143, // 123: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	144, // 124: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	154, // 125: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 126: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 127: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	103, // 128: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	95,  // 129: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	94,  // 130: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	75,  // 131: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 132: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	213, // 133: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	16,  // 134: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	95,  // 135: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	96,  // 136: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	16,  // 137: demes.v1.PushNote.read:type_name -> demes.v1.Mark
+	214, // 138: demes.v1.PushNote.mute:type_name -> demes.v1.PushNote.Mute
+	75,  // 139: demes.v1.PushNote.deleted:type_name -> demes.v1.EventRef
+	207, // 140: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	187, // 141: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 142: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	75,  // 143: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 144: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 145: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	102, // 146: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 147: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 148: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	108, // 149: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 150: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	179, // 151: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	110, // 152: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 153: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	110, // 154: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 155: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 156: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	75,  // 157: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	120, // 158: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	46,  // 159: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	151, // 160: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 161: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 162: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	124, // 163: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	149, // 164: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	125, // 165: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	149, // 166: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	125, // 167: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	129, // 168: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 169: demes.v1.Settled.head:type_name -> demes.v1.Head
+	110, // 170: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	128, // 171: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	81,  // 172: demes.v1.Origin.state:type_name -> demes.v1.State
+	14,  // 173: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	28,  // 174: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 175: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 176: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 177: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 178: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	133, // 179: demes.v1.Have.version:type_name -> demes.v1.Version
+	46,  // 180: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	131, // 181: demes.v1.Have.power:type_name -> demes.v1.Power
+	135, // 182: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	133, // 183: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	139, // 184: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	145, // 185: demes.v1.Status.held:type_name -> demes.v1.Held
+	139, // 186: demes.v1.Status.reports:type_name -> demes.v1.Report
+	110, // 187: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	141, // 188: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	142, // 189: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 190: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	149, // 191: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	145, // 192: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	147, // 193: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	149, // 194: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 195: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 196: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	149, // 197: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	149, // 198: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 199: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	75,  // 200: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	75,  // 201: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	130, // 202: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 203: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	127, // 204: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	173, // 205: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	175, // 206: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	179, // 207: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	165, // 208: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	164, // 209: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	92,  // 210: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	149, // 211: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 212: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	160, // 213: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	161, // 214: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	112, // 215: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	125, // 216: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 217: demes.v1.Slip.head:type_name -> demes.v1.Head
+	175, // 218: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	157, // 219: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	162, // 220: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 221: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	175, // 222: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	46,  // 223: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	80,  // 224: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	166, // 225: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	127, // 226: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 227: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	92,  // 228: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	207, // 229: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	215, // 230: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
+	172, // 231: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	75,  // 232: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	174, // 233: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	106, // 234: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	174, // 235: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	174, // 236: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	129, // 237: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	120, // 238: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	107, // 239: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	90,  // 240: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	128, // 241: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	178, // 242: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 243: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	54,  // 244: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	183, // 245: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	207, // 246: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	186, // 247: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	186, // 248: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	180, // 249: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 250: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	98,  // 251: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	99,  // 252: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 253: demes.v1.Card.head:type_name -> demes.v1.Head
+	181, // 254: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	46,  // 255: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 256: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	89,  // 257: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	187, // 258: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	185, // 259: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	180, // 260: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 261: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 262: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	93,  // 263: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 264: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 265: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	187, // 266: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 267: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 268: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	195, // 269: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	203, // 270: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	196, // 271: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	199, // 272: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	191, // 273: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	191, // 274: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	25,  // 275: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
+	192, // 276: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 277: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 278: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 279: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 280: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	75,  // 281: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	202, // 282: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 283: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	201, // 284: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	204, // 285: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	206, // 286: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	187, // 287: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	187, // 288: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	23,  // 289: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
+	290, // [290:290] is the sub-list for method output_type
+	290, // [290:290] is the sub-list for method input_type
+	290, // [290:290] is the sub-list for extension type_name
+	290, // [290:290] is the sub-list for extension extendee
+	0,   // [0:290] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -19038,7 +18956,6 @@ func file_demes_proto_init() {
 		(*Frame_Realtime)(nil),
 		(*Frame_Power)(nil),
 		(*Frame_PowerHeard)(nil),
-		(*Frame_Desk)(nil),
 		(*Frame_Call)(nil),
 		(*Frame_Mailbox)(nil),
 		(*Frame_Offer)(nil),
@@ -19052,12 +18969,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[116].OneofWrappers = []any{
+	file_demes_proto_msgTypes[115].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[148].OneofWrappers = []any{
+	file_demes_proto_msgTypes[147].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),

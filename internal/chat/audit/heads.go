@@ -12,9 +12,9 @@ import (
 // Keys of the stored values.
 var (
 	// the heads that hosts have signed
-	ValueSigned = storekey.NewChat("signed", storekey.NotInBackup, storekey.KeptOnRejoin)
+	ValueSigned = storekey.NewChat("signed", storekey.OfDevice, storekey.KeptOnRejoin)
 	// followed by a device: the proof that it has lied
-	lieProofs = storekey.NewChatPrefix("lie:", storekey.InBackup, storekey.KeptOnRejoin)
+	lieProofs = storekey.NewChatPrefix("lie:", storekey.OfChat, storekey.KeptOnRejoin)
 )
 
 // HeadForBeat returns the index and hash of the committed log's end, to announce in heartbeats. It returns nil

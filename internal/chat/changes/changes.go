@@ -27,9 +27,9 @@ import (
 // Keys of the stored values.
 var (
 	// the records' format, set once the changes of the whole log are stored; older releases did not store them
-	valueComplete = storekey.NewChat("changes", storekey.InBackup, storekey.KeptOnRejoin)
+	valueComplete = storekey.NewChat("changes", storekey.OfChat, storekey.KeptOnRejoin)
 	// followed by a log index: one record
-	valueRecord = storekey.NewChatPrefix("change:", storekey.InBackup, storekey.KeptOnRejoin)
+	valueRecord = storekey.NewChatPrefix("change:", storekey.OfChat, storekey.KeptOnRejoin)
 )
 
 // Formats of the stored records.

@@ -9,7 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-var aheadValue = storekey.NewChat("ahead", storekey.InBackup, storekey.DeletedOnRejoin)
+var aheadValue = storekey.NewChat("ahead", storekey.OfChat, storekey.DeletedOnRejoin)
 
 // ahead is the log range that covers the settled events whose epoch has not begun in this line (log branch). Their
 // authors came from another line, in which the commit of that epoch had settled. Other members may supply the

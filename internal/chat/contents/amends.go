@@ -189,7 +189,7 @@ func (c *Contents) applyStoredBoard() error {
 }
 
 // historyAppliedValue is the storage key that is set once applyStoredHistorySetting has run.
-var historyAppliedValue = storekey.NewChat("applied-history-setting", storekey.InBackup, storekey.KeptOnRejoin)
+var historyAppliedValue = storekey.NewChat("applied-history-setting", storekey.OfChat, storekey.KeptOnRejoin)
 
 // appliedSettings is the value of historyAppliedValue. Raise it when applyStoredHistorySetting covers another kind.
 const appliedSettings = 3

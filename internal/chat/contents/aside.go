@@ -23,13 +23,13 @@ import (
 // Keys of the stored values.
 var (
 	// the anchor of the first event, then all IDs
-	asideValue = storekey.NewChat("aside", storekey.InBackup, storekey.KeptOnRejoin)
+	asideValue = storekey.NewChat("aside", storekey.OfChat, storekey.KeptOnRejoin)
 	// the anchor of each event; if absent, all share the first one's
-	asideAnchors = storekey.NewChat("aside.anchors", storekey.InBackup, storekey.KeptOnRejoin)
+	asideAnchors = storekey.NewChat("aside.anchors", storekey.OfChat, storekey.KeptOnRejoin)
 	// followed by a device: the name of its person
-	asideName = storekey.NewChatPrefix("aside.name:", storekey.InBackup, storekey.KeptOnRejoin)
+	asideName = storekey.NewChatPrefix("aside.name:", storekey.OfChat, storekey.KeptOnRejoin)
 	// for each device, its last event that had settled before a rollback
-	settledValue = storekey.NewChat("aside.settled", storekey.InBackup, storekey.KeptOnRejoin)
+	settledValue = storekey.NewChat("aside.settled", storekey.OfChat, storekey.KeptOnRejoin)
 )
 
 // asideEvents are the events that were set aside.

@@ -16,7 +16,7 @@ import (
 // (spec/contents.md#deleting-on-one-device).
 
 // clearedValue is the storage key of upTo, position and next.
-var clearedValue = storekey.NewChat("cleared", storekey.InBackup, storekey.KeptOnRejoin)
+var clearedValue = storekey.NewChat("cleared", storekey.OfChat, storekey.KeptOnRejoin)
 
 // cleared records how far the user has cleared the history.
 type cleared struct {

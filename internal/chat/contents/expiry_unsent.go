@@ -12,7 +12,7 @@ import (
 // An only voter settles its own contents at once, although nobody has them. Their timers wait for a reader too.
 
 // unsentValue is the storage key of the sequence number of the first unsentContent.
-var unsentValue = storekey.NewChat("untimed", storekey.NotInBackup, storekey.KeptOnRejoin)
+var unsentValue = storekey.NewChat("untimed", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // unsentContent is a committed content of this device whose timer has not begun.
 type unsentContent struct {

@@ -17,9 +17,9 @@ import (
 // The storage keys of the scan. A browser may never run long enough for a whole one.
 var (
 	// set once it is complete
-	healedValue = storekey.NewChat("healed", storekey.InBackup, storekey.KeptOnRejoin)
+	healedValue = storekey.NewChat("healed", storekey.OfChat, storekey.KeptOnRejoin)
 	// the index at which it goes on
-	healNextValue = storekey.NewChat("healed.next", storekey.InBackup, storekey.KeptOnRejoin)
+	healNextValue = storekey.NewChat("healed.next", storekey.OfChat, storekey.KeptOnRejoin)
 )
 
 // healing is the progress of the scan for wrong Unreadable tombstones.

@@ -19,8 +19,8 @@ import (
 
 // The storage keys of the outstanding request, and of the heads for the requests that follow it.
 var (
-	missedValue        = storekey.NewChat("missed", storekey.InBackup, storekey.KeptOnRejoin)
-	missedEarlierValue = storekey.NewChat("missed.earlier", storekey.InBackup, storekey.KeptOnRejoin)
+	missedValue        = storekey.NewChat("missed", storekey.OfChat, storekey.KeptOnRejoin)
+	missedEarlierValue = storekey.NewChat("missed.earlier", storekey.OfChat, storekey.KeptOnRejoin)
 )
 
 // maxMissed limits the deletions in one response, and the messages that a request names.

@@ -14,7 +14,7 @@ import (
 // their amends. They are set aside, and this file reads what was stored about them (spec/formats.md#earlier-forms).
 
 // prologueValue is the storage key of prologue.
-var prologueValue = storekey.NewChat("prologue", storekey.InBackup, storekey.KeptOnRejoin)
+var prologueValue = storekey.NewChat("prologue", storekey.OfChat, storekey.KeptOnRejoin)
 
 // prologue is stored as JSON, and never changes.
 type prologue struct {

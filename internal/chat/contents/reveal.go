@@ -15,7 +15,7 @@ import (
 )
 
 // lacksValue is the storage key of the range of the log whose contents are missing.
-var lacksValue = storekey.NewChat("lacks", storekey.InBackup, storekey.DeletedOnRejoin)
+var lacksValue = storekey.NewChat("lacks", storekey.OfChat, storekey.DeletedOnRejoin)
 
 // RevealTimeout is how long a member may take to supply contents before the request goes to the next member, in
 // ms.

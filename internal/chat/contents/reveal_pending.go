@@ -18,7 +18,7 @@ import (
 // the other. So they request the plaintext of pending events from each other, by ID (spec/members.md#revealing).
 
 // revealedValue is the storage key that is set while revealed pending events may have an unconsumed message key.
-var revealedValue = storekey.NewChat("revealed-pending", storekey.InBackup, storekey.KeptOnRejoin)
+var revealedValue = storekey.NewChat("revealed-pending", storekey.OfChat, storekey.KeptOnRejoin)
 
 const (
 	// pendingIndex is the From and To of such a request and its response. No log reaches it.

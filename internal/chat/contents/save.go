@@ -11,7 +11,7 @@ import (
 )
 
 // amendedValue is the storage key that is set once the chat has an amend.
-var amendedValue = storekey.NewChat("amended", storekey.InBackup, storekey.KeptOnRejoin)
+var amendedValue = storekey.NewChat("amended", storekey.OfChat, storekey.KeptOnRejoin)
 
 // amendedWithBoard is what releases that support the board store under the key "amended".
 const amendedWithBoard = 2

@@ -9,7 +9,7 @@ import (
 
 var (
 	// scheduleValue is the storage key of the timer schedule.
-	scheduleValue = storekey.NewChat("timers", storekey.InBackup, storekey.KeptOnRejoin)
+	scheduleValue = storekey.NewChat("timers", storekey.OfChat, storekey.KeptOnRejoin)
 )
 
 // BeginSchedule persists the disappearing-message timer that is in effect when this device joins the chat.

@@ -9,7 +9,7 @@ import (
 )
 
 // unreadValue is the storage key of the index from which entries wait for their keys.
-var unreadValue = storekey.NewChat("unread", storekey.InBackup, storekey.DeletedOnRejoin)
+var unreadValue = storekey.NewChat("unread", storekey.OfChat, storekey.DeletedOnRejoin)
 
 // markWaiting persists the log index at which decryption resumes when new keys arrive, unless one is already set.
 func (c *Contents) markWaiting(index uint64) {

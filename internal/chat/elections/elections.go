@@ -15,7 +15,7 @@ import (
 )
 
 // value is the storage key of the results.
-var value = storekey.NewChat("elections", storekey.InBackup, storekey.KeptOnRejoin)
+var value = storekey.NewChat("elections", storekey.OfChat, storekey.KeptOnRejoin)
 
 // maxResults bounds the results that are retained, because each view of the chat includes them all.
 const maxResults = 8

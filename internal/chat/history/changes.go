@@ -11,7 +11,7 @@ import (
 )
 
 // valueMembers is the storage key of the member snapshot at the start of the visible history.
-var valueMembers = storekey.NewChat("history.lineup", storekey.NotInBackup, storekey.KeptOnRejoin)
+var valueMembers = storekey.NewChat("history.lineup", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // readBatch is how many entries are scanned for membership changes in one turn: about a tenth of a second's work.
 const readBatch = 10_000

@@ -63,7 +63,7 @@ import (
 )
 
 // Value is the key under which the mailbox's state is stored, as JSON.
-var Value = storekey.NewChat("mailbox", storekey.NotInBackup, storekey.KeptOnRejoin)
+var Value = storekey.NewChat("mailbox", storekey.OfDevice, storekey.KeptOnRejoin)
 
 const (
 	hour = 3_600_000

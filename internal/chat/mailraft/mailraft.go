@@ -34,7 +34,7 @@ import (
 )
 
 // Value is the key under which this package's state is stored, as JSON.
-var Value = storekey.NewChat("mailraft", storekey.NotInBackup, storekey.DeletedOnRejoin)
+var Value = storekey.NewChat("mailraft", storekey.OfDevice, storekey.DeletedOnRejoin)
 
 // A voter that sees another one's state change while both are online delays its campaign, in ms.
 const (

@@ -17,7 +17,7 @@ import (
 // signs an admission, which the device presents to members who do not know it (spec/log.md#admissions).
 
 // valueAdmission is the name under which this device's admission is stored.
-var valueAdmission = storekey.NewChat("admission", storekey.NotInBackup, storekey.KeptOnRejoin)
+var valueAdmission = storekey.NewChat("admission", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // maxAdmissionItems bounds both the continuations and the former devices that an admission lists.
 const maxAdmissionItems = 32

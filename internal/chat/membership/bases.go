@@ -12,7 +12,7 @@ import (
 )
 
 // ValueBases is the name under which the join snapshots of devices that joined by mail are stored, as JSON.
-var ValueBases = storekey.NewChat("bases", storekey.NotInBackup, storekey.KeptOnRejoin)
+var ValueBases = storekey.NewChat("bases", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // maxPersistedBases bounds those snapshots. Each has the whole state and tree, and the devices of one commit share it.
 const maxPersistedBases = 8

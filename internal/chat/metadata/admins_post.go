@@ -15,11 +15,11 @@ import (
 // (spec/contents.md#the-board).
 
 // adminsPostValue is the storage key of the history of the admins-only setting.
-var adminsPostValue = storekey.NewChat("admins-post", storekey.InBackup, storekey.KeptOnRejoin)
+var adminsPostValue = storekey.NewChat("admins-post", storekey.OfChat, storekey.KeptOnRejoin)
 
 // freeEditsValue is the storage key of the last log index whose edit counts in spite of the setting. Releases before
 // 0.1.0 allowed such edits, and an entry does not say which release wrote it.
-var freeEditsValue = storekey.NewChat("free-edits", storekey.InBackup, storekey.KeptOnRejoin)
+var freeEditsValue = storekey.NewChat("free-edits", storekey.OfChat, storekey.KeptOnRejoin)
 
 // adminsPostAt reports whether only admins may post at a log index. Index 0 stands for the end of the log.
 func (md *Metadata) adminsPostAt(index uint64) bool {

@@ -15,7 +15,7 @@ import (
 // where the ledger cannot read it (spec/members.md#history).
 
 // lobbyHistoryValue is the storage key of a choice that an earlier release has stored in a lobby.
-var lobbyHistoryValue = storekey.NewChat("lobby-history", storekey.InBackup, storekey.KeptOnRejoin)
+var lobbyHistoryValue = storekey.NewChat("lobby-history", storekey.OfChat, storekey.KeptOnRejoin)
 
 // SetHistory changes the history setting. Only the founder and admins can do this.
 func (md *Metadata) SetHistory(on bool) error {

@@ -68,7 +68,7 @@ func (md *Metadata) OnMailboxChange(callback func(e *demes.Event, says *wire.Mai
 }
 
 // boardValues are the storage keys of the fields.
-var boardValues = storekey.NewChatPrefix("board:", storekey.InBackup, storekey.KeptOnRejoin)
+var boardValues = storekey.NewChatPrefix("board:", storekey.OfChat, storekey.KeptOnRejoin)
 
 // part identifies a field of the board, and is the suffix of its storage key.
 type part string

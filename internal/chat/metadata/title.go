@@ -11,7 +11,7 @@ import (
 )
 
 // titleValue is the storage key of the changed title, with its proof.
-var titleValue = storekey.NewChat("retitled", storekey.InBackup, storekey.KeptOnRejoin)
+var titleValue = storekey.NewChat("retitled", storekey.OfChat, storekey.KeptOnRejoin)
 
 // Title is the newest change of the chat's title. It is stored with its event and plaintext, because a member who
 // joins later has no keys to decrypt that event: another member sends both, and the newcomer verifies them

@@ -13,7 +13,7 @@ import (
 // (spec/contents.md#the-address-of-the-browser-app).
 
 // lobbyWebAppValue is the storage key of an address that waits for the chat's start: a lobby takes no amends.
-var lobbyWebAppValue = storekey.NewChat("lobby-web-app", storekey.InBackup, storekey.KeptOnRejoin)
+var lobbyWebAppValue = storekey.NewChat("lobby-web-app", storekey.OfChat, storekey.KeptOnRejoin)
 
 // isValidWebApp reports whether an address is empty or in its normalized form.
 func isValidWebApp(address string) bool {

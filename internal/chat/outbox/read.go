@@ -10,11 +10,11 @@ import (
 )
 
 // readValue is the storage key of the read mark.
-var readValue = storekey.NewChat("read", storekey.InBackup, storekey.KeptOnRejoin)
+var readValue = storekey.NewChat("read", storekey.OfChat, storekey.KeptOnRejoin)
 
 // receiptValue is the storage key of the receipt plus one. It is set only while the receipt is behind the read
 // mark.
-var receiptValue = storekey.NewChat("receipt", storekey.InBackup, storekey.KeptOnRejoin)
+var receiptValue = storekey.NewChat("receipt", storekey.OfChat, storekey.KeptOnRejoin)
 
 // ReadMarks tracks how far the user has read the chat.
 type ReadMarks struct {

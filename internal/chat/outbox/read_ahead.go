@@ -13,7 +13,7 @@ import (
 // tracked as one sequence number for each author. That is valid in whatever order the messages settle, and the
 // read mark advances as they do (spec/contents.md#read-marks).
 
-var readAheadValue = storekey.NewChat("read.ahead", storekey.InBackup, storekey.KeptOnRejoin)
+var readAheadValue = storekey.NewChat("read.ahead", storekey.OfChat, storekey.KeptOnRejoin)
 
 // readAhead is what the user has read beyond the read mark.
 type readAhead struct {

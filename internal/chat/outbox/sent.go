@@ -12,7 +12,7 @@ import (
 // persisted (spec/log.md#holding).
 
 // sentValue is the storage key of the sequence number and hash of the last event that another device holds.
-var sentValue = storekey.NewChat("sent", storekey.NotInBackup, storekey.KeptOnRejoin)
+var sentValue = storekey.NewChat("sent", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // usualSettleTime is how long a host usually needs to settle an event, in ms. Until then, the event's sent state
 // is not worth a disk write.

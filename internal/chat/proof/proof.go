@@ -31,7 +31,7 @@ import (
 )
 
 // valueProofs is the key under which storedState is stored.
-var valueProofs = storekey.NewChat("proofs", storekey.NotInBackup, storekey.DeletedOnRejoin)
+var valueProofs = storekey.NewChat("proofs", storekey.OfDevice, storekey.DeletedOnRejoin)
 
 const (
 	day = 24 * 60 * 60 * 1000

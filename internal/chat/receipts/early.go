@@ -15,7 +15,7 @@ import (
 // once it has settled.
 const maxEarly = 1024
 
-var earlyValue = storekey.NewChat("receipts.early", storekey.NotInBackup, storekey.DeletedOnRejoin)
+var earlyValue = storekey.NewChat("receipts.early", storekey.OfDevice, storekey.DeletedOnRejoin)
 
 // Collector stores the early receipts for the user's messages, until receipts by position say the same.
 type Collector struct {

@@ -28,7 +28,7 @@ const (
 )
 
 // valueStall is the key of the stall.
-var valueStall = storekey.NewChat("stall", storekey.NotInBackup, storekey.DeletedOnRejoin)
+var valueStall = storekey.NewChat("stall", storekey.OfDevice, storekey.DeletedOnRejoin)
 
 // stall is a period in which nothing settles. It is stored as JSON under its field names.
 type stall struct {

@@ -13,7 +13,7 @@ import (
 )
 
 // ValueCarried is the storage key of the carried events that pending events depend on.
-var ValueCarried = storekey.NewChat("carried", storekey.NotInBackup, storekey.KeptOnRejoin)
+var ValueCarried = storekey.NewChat("carried", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // maxCarriedBytes limits the carried events to one frame. They are persisted as one value.
 const maxCarriedBytes = wire.MaxBatch

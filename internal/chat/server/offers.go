@@ -17,7 +17,7 @@ import (
 )
 
 // Value is the key under which the offers are stored, as JSON.
-var Value = storekey.NewChat("servers", storekey.InBackup, storekey.KeptOnRejoin)
+var Value = storekey.NewChat("servers", storekey.OfChat, storekey.KeptOnRejoin)
 
 // offer is a keeper's last offer.
 type offer struct {

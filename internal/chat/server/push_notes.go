@@ -15,7 +15,7 @@ import (
 )
 
 // valuePushBoxes is the key of a member's push boxes, as JSON.
-var valuePushBoxes = storekey.NewChat("push boxes", storekey.NotInBackup, storekey.KeptOnRejoin)
+var valuePushBoxes = storekey.NewChat("push boxes", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // ackInterval is the minimum time between a note and one that only says what was received or read, in ms.
 const ackInterval = 1_000

@@ -15,7 +15,7 @@ import (
 )
 
 // valuePushes is the key of a server's subscribers and the pushes that it owes, as JSON.
-var valuePushes = storekey.NewChat("server pushes", storekey.NotInBackup, storekey.KeptOnRejoin)
+var valuePushes = storekey.NewChat("server pushes", storekey.OfDevice, storekey.KeptOnRejoin)
 
 // How long an open browser has to acknowledge a message before it gets a push, in ms.
 const (

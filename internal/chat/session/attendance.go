@@ -13,7 +13,7 @@ import (
 )
 
 // valueAttendance is the key of the attendance.Record.
-var valueAttendance = storekey.NewChat("attendance", storekey.NotInBackup, storekey.DeletedOnRejoin)
+var valueAttendance = storekey.NewChat("attendance", storekey.OfDevice, storekey.DeletedOnRejoin)
 
 const (
 	// newcomerPeriod is how long a chat is new, and how long a device that joins it later is, in ms.

@@ -66,7 +66,7 @@ func (ro *Roster) BlockOf(d demes.DeviceID) policy.Standing {
 
 // blockedValue is the storage key written when a commit is applied in a blocked chat. Its value is the log index
 // before the commit, followed by a blocked device's ID.
-var blockedValue = storekey.NewChat("blocked", storekey.InBackup, storekey.KeptOnRejoin)
+var blockedValue = storekey.NewChat("blocked", storekey.OfChat, storekey.KeptOnRejoin)
 
 // RecordBlocked persistently marks the chat as blocked if the user has blocked everyone else in it. The chat then
 // stays blocked even if someone new is invited. Call it before applying an MLS commit, which may add members.

@@ -13,7 +13,7 @@ import (
 // that each person chose most recently, on any device (spec/contents.md#people).
 
 // chosenName is the storage key prefix of a person's wire.Profile. The account ID follows it.
-var chosenName = storekey.NewChatPrefix("name:", storekey.InBackup, storekey.KeptOnRejoin)
+var chosenName = storekey.NewChatPrefix("name:", storekey.OfChat, storekey.KeptOnRejoin)
 
 // ChosenName returns the name that a person chose most recently and the time of that choice, or nil if none is
 // known.

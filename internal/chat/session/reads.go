@@ -15,7 +15,7 @@ import (
 // (spec/contents.md#read-marks).
 
 // readsValue is the storage key of the marks.
-var readsValue = storekey.NewChat("reads", storekey.InBackup, storekey.DeletedOnRejoin)
+var readsValue = storekey.NewChat("reads", storekey.OfChat, storekey.DeletedOnRejoin)
 
 // Delays for persisting changed marks, in ms. Marks are written with the next entry that settles after
 // readsSaveInterval, or on their own after readsSaveTimeout, so they need no extra transaction in an active chat.

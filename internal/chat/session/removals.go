@@ -180,7 +180,7 @@ func (ro *Roster) SetCancelled(all []*wire.CancelledInvite) { ro.excluded.Invite
 func (ro *Roster) Excluded() *wire.Exclusions { return ro.excluded }
 
 // ValueExcluded is the storage key of the removals and cancelled invites.
-var ValueExcluded = storekey.NewChat("excluded", storekey.InBackup, storekey.KeptOnRejoin)
+var ValueExcluded = storekey.NewChat("excluded", storekey.OfChat, storekey.KeptOnRejoin)
 
 // SaveExcluded queues a write of the chat's member removals and cancelled invites.
 func (ro *Roster) SaveExcluded() { ro.out.Put(ValueExcluded, wire.Marshal(ro.excluded)) }

@@ -36,7 +36,7 @@ type Roster struct {
 }
 
 // rosterName is the storage key prefix of a roster entry. The device ID follows it.
-var rosterName = storekey.NewChatPrefix("roster:", storekey.InBackup, storekey.KeptOnRejoin)
+var rosterName = storekey.NewChatPrefix("roster:", storekey.OfChat, storekey.KeptOnRejoin)
 
 // RecordMembers adds the members of the given chat state, which may be a past one, to the persistent list of
 // current and former members. Call it before the chat's state is modified or replaced.

@@ -15,11 +15,11 @@ type Status struct {
 
 // Storage keys that other components also use.
 var (
-	ValueDismissed = storekey.NewChat("dismissed", storekey.InBackup, storekey.DeletedOnRejoin)
+	ValueDismissed = storekey.NewChat("dismissed", storekey.OfChat, storekey.DeletedOnRejoin)
 	// why this device is an old copy
-	ValueStale = storekey.NewChat("stale", storekey.NotInBackup, storekey.DeletedOnRejoin)
+	ValueStale = storekey.NewChat("stale", storekey.OfDevice, storekey.DeletedOnRejoin)
 	// the chat was restored from a backup, and this device has not been admitted yet
-	ValueRestored = storekey.NewChat("restored", storekey.NotInBackup, storekey.DeletedOnRejoin)
+	ValueRestored = storekey.NewChat("restored", storekey.OfDevice, storekey.DeletedOnRejoin)
 )
 
 // MarkChecked records that this device's local data is not an outdated copy, which allows it to sign events and

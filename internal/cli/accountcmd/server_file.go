@@ -28,7 +28,7 @@ func ServerFile(p *task.Program) *cobra.Command {
 	return p.NodeCommand(&cobra.Command{
 		Use:   "server-file [on|off]",
 		Short: "Let your 24 words bring back your chats, through a server",
-		Long: `With "on", the servers of your chats store your name and your list of chats,
+		Long: `The servers of your chats store your name, your list of chats and its settings,
 encrypted with a key from your 24 words. demes account recover --server ADDRESS
 then needs no invite link. So whoever has your words can find your chats.
 "off" withdraws the file. Notes and imports come back only from a backup file.`,
@@ -69,10 +69,7 @@ func chooseServerFile(ctx context.Context, t *task.Task, use bool) (account deme
 }
 
 func describeChoice(v *demes.ServerFileView) string {
-	switch {
-	case v.Use == nil:
-		return "not chosen on this device"
-	case *v.Use:
+	if v.Use != nil && *v.Use {
 		return "on"
 	}
 	return "off"

@@ -170,7 +170,7 @@ func confirmServer(ctx context.Context, t *task.Task, server demes.ServerView, a
 	switch {
 	case t.JSON:
 	case answer == "on" && server.ServesApp:
-		t.Warn("Use "+console.Plain(server.Origin)+" only if you trust who runs it", wording.ServerTrust(server))
+		t.Warn("Use "+console.Plain(server.Origin)+" only if you trust who runs it", wording.ServerTrust(server)+" "+wording.ServerKeepsList)
 		return t.ConfirmUnlessScript(ctx, "Use it?")
 	case answer == "off" && server.InUse && cutOff != "":
 		t.Warn("Without a mailbox, messages may not reach "+console.Plain(cutOff), "They use a browser, or cannot connect from their network.")

@@ -24,7 +24,7 @@ func checkServerOffer(chat demes.ChatView) []check {
 		return nil
 	}
 	return []check{{Name: "server", Detail: offer.Origin + " offers to be the server of " + console.InQuotes(chat.Title),
-		Advice: wording.ServerTrust(*offer) + " To agree: demes chat server on -c " + wording.Short(chat.ID)}}
+		Advice: wording.ServerTrust(*offer) + " " + wording.ServerKeepsList + " To agree: demes chat server on -c " + wording.Short(chat.ID)}}
 }
 
 // checkServerWarnings returns what runs out at the servers of the chats, once for each server.

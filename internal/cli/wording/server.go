@@ -24,6 +24,9 @@ func LeaveServer(chat demes.ChatView, origin string) string {
 	return "demes chat mailbox off" + in
 }
 
+// ServerKeepsList ends each question about a server.
+const ServerKeepsList = "It also keeps your list of chats, locked with your 24 words, until you withdraw that with demes account server-file off."
+
 // ServerTrust says what a server can learn.
 func ServerTrust(s demes.ServerView) string {
 	if s.ServesApp {

@@ -15,7 +15,7 @@ import (
 const maxGuestFiles = 2048
 
 var (
-	valueIndex = storekey.NewProfile("account files", storekey.NotInBackup, storekey.KeptOnRestore)
+	valueIndex = storekey.NewProfile("account files", storekey.OfDevice, storekey.KeptOnRestore)
 	filePrefix = storekey.NewProfilePrefix("account file of ")
 )
 

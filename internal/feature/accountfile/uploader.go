@@ -25,12 +25,18 @@ const (
 	fewContacts = 3
 )
 
+// sizes are the forms of a file, the fullest first. The first that fits is stored.
+var sizes = []struct {
+	maxContacts int
+	hasStars    bool
+}{{profile.MaxReturnContacts, true}, {fewContacts, true}, {fewContacts, false}}
+
 var retryBackoff = timing.Backoff[time.Duration]{Min: 2 * time.Second, Max: time.Hour}
 
 var (
-	// valueChoice is the user's answer, as a JSON boolean.
-	valueChoice   = storekey.NewProfile("account file choice", storekey.InExport, storekey.DeletedOnRestore)
-	valueProgress = storekey.NewProfile("account file uploads", storekey.NotInBackup, storekey.DeletedOnRestore)
+	// valueChoice is a JSON boolean. Without one the file is stored: agreeing to a server includes that.
+	valueChoice   = storekey.NewProfile("account file choice", storekey.Setting, storekey.DeletedOnRestore)
+	valueProgress = storekey.NewProfile("account file uploads", storekey.OfDevice, storekey.DeletedOnRestore)
 )
 
 var (
@@ -55,8 +61,8 @@ type Account interface {
 	Fingerprint() demes.Hash
 	// Chats returns what a new device needs to return to each chat.
 	Chats(ctx context.Context) ([]profile.Return, error)
-	// Merge adopts the chats, blocks and revocations of another device's file.
-	Merge(ctx context.Context, other *profile.Exported) error
+	// Merge adopts the facts in another device's file.
+	Merge(ctx context.Context, other *profile.Document) error
 	Ask(ctx context.Context, to wire.Target, request []byte) ([]byte, error)
 }
 
@@ -89,17 +95,18 @@ type Uploader struct {
 	cfg Config
 
 	mu       sync.Mutex
-	choice   *bool
+	choice   bool
 	choices  int               // counts the changes of choice, so that the answer to an earlier request is dropped
 	uploads  map[string]upload // by keeper
 	failures map[demes.DeviceID]failure
 }
 
-// OpenUploader loads the user's answer. If it cannot be read, the user is asked again.
+// OpenUploader loads the user's answer. If it cannot be read, nothing is stored until they choose again.
 func OpenUploader(cfg Config) *Uploader {
-	u := &Uploader{cfg: cfg, uploads: map[string]upload{}, failures: map[demes.DeviceID]failure{}}
+	u := &Uploader{cfg: cfg, choice: true, uploads: map[string]upload{}, failures: map[demes.DeviceID]failure{}}
 	if err := errors.Join(profile.LoadJSON(cfg.Values, valueChoice, &u.choice), profile.LoadJSON(cfg.Values, valueProgress, &u.uploads)); err != nil {
 		cfg.Log.Warn("the state of the account file cannot be read", "err", err)
+		u.choice = false
 	}
 	return u
 }
@@ -122,23 +129,6 @@ func (u *Uploader) Choose(use bool) error {
 	return u.setChoice(use, next)
 }
 
-// IsAgreed reports whether the user has agreed to the file on this device.
-func (u *Uploader) IsAgreed() bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return u.choice != nil && *u.choice
-}
-
-// AdoptConsent persists a consent that the user has given on another device. It ends no withdrawal.
-func (u *Uploader) AdoptConsent() error {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.choice != nil {
-		return nil
-	}
-	return u.setChoice(true, map[string]upload{})
-}
-
 // setChoice persists the uploads first, so that a crash loses no withdrawal that was acknowledged. u.mu must be held.
 func (u *Uploader) setChoice(use bool, uploads map[string]upload) error {
 	if err := profile.SaveJSON(u.cfg.Values, valueProgress, uploads); err != nil {
@@ -147,7 +137,7 @@ func (u *Uploader) setChoice(use bool, uploads map[string]upload) error {
 	if err := profile.SaveJSON(u.cfg.Values, valueChoice, use); err != nil {
 		return err
 	}
-	u.choice, u.uploads = &use, uploads
+	u.choice, u.uploads = use, uploads
 	u.choices++
 	clear(u.failures)
 	return nil
@@ -162,7 +152,7 @@ func (u *Uploader) View() *demes.ServerFileView {
 	fingerprint := u.cfg.Account.Fingerprint()
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	v := &demes.ServerFileView{Use: u.choice}
+	v := &demes.ServerFileView{Use: new(u.choice)}
 	for _, s := range servers {
 		last := u.uploads[s.Keeper.String()]
 		if !s.IsInUse && last.StoredAt == 0 {
@@ -190,7 +180,7 @@ func (s Server) isDue(stores bool, last upload, isOutdated bool) bool {
 }
 
 // stores reports whether this device uploads the file. u.mu must be held.
-func (u *Uploader) stores() bool { return u.choice != nil && *u.choice && u.cfg.Me.HasWords() }
+func (u *Uploader) stores() bool { return u.choice && u.cfg.Me.HasWords() }
 
 // Review sends what is due to the servers that are online. One goroutine calls it, every few seconds.
 func (u *Uploader) Review(ctx context.Context) {
@@ -201,7 +191,11 @@ func (u *Uploader) Review(ctx context.Context) {
 	if !stores && !owes {
 		return
 	}
-	fingerprint, servers := u.cfg.Account.Fingerprint(), u.cfg.Account.Servers()
+	servers := u.cfg.Account.Servers()
+	if len(servers) == 0 {
+		return
+	}
+	fingerprint := u.cfg.Account.Fingerprint()
 	// A server that has had the file goes first: it knows whether another device has withdrawn it.
 	slices.SortStableFunc(servers, func(a, b Server) int {
 		return cmp.Compare(uploads[b.Keeper.String()].StoredAt, uploads[a.Keeper.String()].StoredAt)
@@ -263,7 +257,7 @@ func (u *Uploader) merge(ctx context.Context, keys *Keys, sealed []byte) error {
 	if err != nil {
 		return nil
 	}
-	return u.cfg.Account.Merge(ctx, other)
+	return u.cfg.Account.Merge(ctx, other.Document())
 }
 
 func (u *Uploader) build(ctx context.Context, keys *Keys) ([]byte, error) {
@@ -271,11 +265,11 @@ func (u *Uploader) build(ctx context.Context, keys *Keys) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, maxContacts := range []int{profile.MaxReturnContacts, fewContacts} {
+	for _, size := range sizes {
 		for i := range chats {
-			chats[i].Contacts = chats[i].Contacts[:min(len(chats[i].Contacts), maxContacts)]
+			chats[i].Contacts = chats[i].Contacts[:min(len(chats[i].Contacts), size.maxContacts)]
 		}
-		plain, err := u.cfg.Me.SeedlessExport(chats)
+		plain, err := u.cfg.Me.SeedlessExport(chats, size.hasStars)
 		if err != nil {
 			return nil, err
 		}

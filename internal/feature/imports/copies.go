@@ -18,7 +18,7 @@ import (
 // key its file has the same id everywhere, which verifies the copy. A device never fetches an id that it has deleted.
 
 // droppedValue holds the ids of a chat's deleted local imports, one after the other.
-var droppedValue = storekey.NewPerChat("dropped imports ", storekey.InBackup)
+var droppedValue = storekey.NewPerChat("dropped imports ", storekey.OfChat)
 
 // maxDropped limits those ids. The oldest are evicted.
 const maxDropped = 50 * MaxImports

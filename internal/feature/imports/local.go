@@ -19,7 +19,7 @@ import (
 )
 
 // listValue names the profile value that lists the local imports with their keys.
-var listValue = storekey.NewProfile("imports", storekey.SavedByOwner, storekey.KeptOnRestore)
+var listValue = storekey.NewProfile("imports", storekey.OfChat, storekey.KeptOnRestore)
 
 // folder is the subfolder for imports in the profile's file store.
 const folder = "imports"

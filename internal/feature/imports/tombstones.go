@@ -34,7 +34,7 @@ type idRun struct {
 }
 
 // tombstonesValue holds a chat's tombstones as JSON.
-var tombstonesValue = storekey.NewPerChat("deleted imports ", storekey.InBackup)
+var tombstonesValue = storekey.NewPerChat("deleted imports ", storekey.OfChat)
 
 // tombstones returns those of a chat, the oldest first. If they cannot be read, a later export gets new ids.
 func (im *Imports) tombstones(chat demes.ChatID) (all []tombstone) {

@@ -26,7 +26,7 @@ func (l FileLimits) maxFile() int64 { return cmp.Or(l.MaxFile, demes.MaxMailedIn
 func (l FileLimits) daily() int64   { return cmp.Or(l.Daily, DailyFileBytes) }
 
 // valueBudget is the key under which the profile stores today's usage of DailyFileBytes.
-var valueBudget = storekey.NewProfile("mailed file bytes", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueBudget = storekey.NewProfile("mailed file bytes", storekey.OfDevice, storekey.KeptOnRestore)
 
 const day = 24 * time.Hour
 

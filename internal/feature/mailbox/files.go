@@ -21,7 +21,7 @@ import (
 const driveInterval = 500 * time.Millisecond
 
 // filesValue holds what a chat's parts.Planner has stored.
-var filesValue = storekey.NewPerChat("mailed files:", storekey.InBackup)
+var filesValue = storekey.NewPerChat("mailed files:", storekey.OfChat)
 
 // Forget deletes the record of which files were posted to the mailbox of a deleted chat.
 func (ms *Mailboxes) Forget(chat demes.ChatID) error {

@@ -33,7 +33,7 @@ import (
 )
 
 // valueConsent is the key under which the profile stores the user's answer about public servers.
-var valueConsent = storekey.NewProfile("mailboxes", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueConsent = storekey.NewProfile("mailboxes", storekey.OfDevice, storekey.KeptOnRestore)
 
 // The stored answers. Earlier releases stored 0 for a No that left the DHT on, which counts as no answer.
 const (

@@ -18,7 +18,7 @@ import (
 
 // valueServers is the key of the known servers, one on each line, oldest first. They outlast their keepers, because a
 // replacement is voted in through its own mailbox.
-var valueServers = storekey.NewProfile("known servers", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueServers = storekey.NewProfile("known servers", storekey.OfDevice, storekey.KeptOnRestore)
 
 // maxServers bounds the known servers, far above what one person uses. The oldest is evicted.
 const maxServers = 256

@@ -21,7 +21,7 @@ const (
 )
 
 // appValues hold what mini apps store. A backup has those of the messages that it contains.
-var appValues = storekey.NewPerChat("app ", storekey.InBackup)
+var appValues = storekey.NewPerChat("app ", storekey.OfChat)
 
 // appStorageKey returns the key under which a mini app's localStorage is persisted in the profile.
 func appStorageKey(chat demes.ChatID, message demes.EventID) storekey.Profile {

@@ -14,7 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-var valueName = storekey.NewChat("pins", storekey.InBackup, storekey.KeptOnRejoin)
+var valueName = storekey.NewChat("pins", storekey.OfChat, storekey.KeptOnRejoin)
 
 const pinSize = len(demes.DeviceID{}) + 16 // in that value: device, sequence number and index
 

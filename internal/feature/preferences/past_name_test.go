@@ -14,7 +14,7 @@ func TestANameInThePastReachesAnotherDeviceUnlessItIsTooLong(t *testing.T) {
 		var other Preferences
 		changed := other.With(demes.DeskChange{PastName: &name}, 1)
 		raw, _ := json.Marshal(changed)
-		received, err := Read(raw)
+		received, err := read(raw)
 		if (err == nil) != fits {
 			t.Errorf("a name of %d bytes: %v", len(name), err)
 		}

@@ -6,7 +6,6 @@ package preferences
 import (
 	"cmp"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -258,26 +257,34 @@ func (d Preferences) Version() Version {
 	return Version{Draft: uint64(d.At.Draft), Rest: demes.Sum(raw)}
 }
 
-// Read decodes and validates the preferences received from another device.
-func Read(raw []byte) (d Preferences, err error) {
-	if err := json.Unmarshal(raw, &d); err != nil {
-		return d, err
-	}
+// IsEmpty reports whether nothing was ever chosen.
+func (d Preferences) IsEmpty() bool { return d.At == stamps{} && len(d.Stars)+len(d.Later) == 0 }
+
+// Lasting returns the preferences without texts and without the unread mark, for a copy that may be old when it is read.
+func (d Preferences) Lasting() Preferences {
+	d.Draft, d.At.Draft = "", 0
+	d.MarkedUnread, d.At.Unread = false, 0
+	d.Later = nil
+	return d
+}
+
+// Check validates the preferences received from another device.
+func (d Preferences) Check() error {
 	levels := []demes.NotifyLevel{"", demes.NotifyAll, demes.NotifyMentions, demes.NotifyNone}
 	switch {
 	case len(d.Draft) > MaxDraft || len(d.Stars) > MaxStars:
-		return d, errors.New("the draft is too long, or there are too many stars")
+		return errors.New("the draft is too long, or there are too many stars")
 	case len(d.Folder) > 4*demes.MaxFolder || len(d.PastName) > 4*demes.MaxPastName || !validScheduled(d.Later):
-		return d, errors.New("a name or a scheduled message is beyond the limits")
+		return errors.New("a name or a scheduled message is beyond the limits")
 	case !slices.Contains(levels, d.Notify) || d.Pinned && d.Archived:
-		return d, errors.New("an unknown level or place")
+		return errors.New("an unknown level or place")
 	case max(d.At.Draft, d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread, d.At.Folder, d.At.PastName, d.At.AdminAsked) > maxStamp:
-		return d, errors.New("a stamp is out of range")
+		return errors.New("a stamp is out of range")
 	}
 	for text, s := range d.Stars {
 		if id, err := demes.ParseEventID(text); err != nil || id.String() != text || s.At > maxStamp {
-			return d, fmt.Errorf("a star of %.100q", text)
+			return fmt.Errorf("a star of %.100q", text)
 		}
 	}
-	return d, nil
+	return nil
 }

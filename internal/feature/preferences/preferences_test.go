@@ -1,6 +1,7 @@
 package preferences
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"reflect"
@@ -56,12 +57,19 @@ func TestBeyondTheLimitStarsThatWereRemovedAreForgottenFirst(t *testing.T) {
 	}
 }
 
+func read(raw []byte) (d Preferences, err error) {
+	if err := json.Unmarshal(raw, &d); err != nil {
+		return d, err
+	}
+	return d, d.Check()
+}
+
 func TestAMalformedDeskIsRefused(t *testing.T) {
 	for _, raw := range []string{
 		`[]`, `{"notify":"loud"}`, `{"pinned":true,"archived":true}`, `{"stars":{"x":{"at":1}}}`, `{"at":{"draft":18446744073709551615}}`,
 		`{"draft":"` + strings.Repeat("a", MaxDraft+1) + `"}`,
 	} {
-		if _, err := Read([]byte(raw)); err == nil {
+		if _, err := read([]byte(raw)); err == nil {
 			t.Errorf("%.60s is taken", raw)
 		}
 	}

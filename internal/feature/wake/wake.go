@@ -23,7 +23,7 @@ import (
 )
 
 // valueState is the profile key under which the state is stored, as JSON.
-var valueState = storekey.NewProfile("wake", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueState = storekey.NewProfile("wake", storekey.OfDevice, storekey.KeptOnRestore)
 
 const (
 	// maxPushes bounds the pushes in progress. Further ones wait.

@@ -645,8 +645,8 @@ schema = {
     [22] = { name = "import_offer", form = "message", encoding = 2, inner = "import_offer" },
   },
   ["account_sync"] = {
-    [1] = { name = "consent", form = "size", encoding = 2, repeated = true },
-    [2] = { name = "chats", form = "message", encoding = 2, repeated = true, inner = "added_chat" },
+    [3] = { name = "parts", form = "message", encoding = 2, repeated = true, inner = "part" },
+    [4] = { name = "key", form = "size", encoding = 2 },
   },
   ["added_chat"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
@@ -818,19 +818,9 @@ schema = {
     [2] = { name = "from", form = "uint", encoding = 0 },
     [3] = { name = "aside", form = "message", encoding = 2, repeated = true, inner = "mark" },
   },
-  ["desk"] = {
-    [1] = { name = "hash", form = "hash", encoding = 2 },
-    [2] = { name = "key", form = "size", encoding = 2 },
-    [3] = { name = "sealed", form = "size", encoding = 2 },
-    [4] = { name = "plain", form = "size", encoding = 2 },
-  },
   ["device_added"] = {
     [1] = { name = "cert", form = "message", encoding = 2, inner = "device_cert" },
-    [2] = { name = "name", form = "size", encoding = 2 },
-    [3] = { name = "chats", form = "message", encoding = 2, repeated = true, inner = "added_chat" },
-    [4] = { name = "verified", form = "size", encoding = 2 },
-    [5] = { name = "consent", form = "size", encoding = 2 },
-    [6] = { name = "network", form = "size", encoding = 2 },
+    [7] = { name = "account", form = "id", encoding = 2 },
   },
   ["device_ask"] = {
     [1] = { name = "proof", form = "size", encoding = 2 },
@@ -979,7 +969,6 @@ schema = {
     [42] = { name = "realtime", form = "message", encoding = 2, inner = "realtime" },
     [50] = { name = "power", form = "message", encoding = 2, inner = "power" },
     [51] = { name = "power_heard", form = "message", encoding = 2, inner = "power_heard" },
-    [60] = { name = "desk", form = "message", encoding = 2, inner = "desk" },
     [70] = { name = "call", form = "message", encoding = 2, inner = "call_presence" },
     [80] = { name = "mailbox", form = "message", encoding = 2, inner = "mailbox" },
     [81] = { name = "offer", form = "message", encoding = 2, inner = "link" },
@@ -1129,7 +1118,6 @@ schema = {
     [5] = { name = "offer", form = "message", encoding = 2, inner = "link" },
     [6] = { name = "own", form = "message", encoding = 2, inner = "added_chat" },
     [7] = { name = "place", form = "message", encoding = 2, inner = "added_chat" },
-    [8] = { name = "consent", form = "size", encoding = 2 },
     [9] = { name = "card", form = "message", encoding = 2, inner = "card" },
     [10] = { name = "revocations", form = "message", encoding = 2, repeated = true, inner = "revocation" },
     [11] = { name = "began_ms", form = "int", encoding = 0 },
@@ -1273,7 +1261,6 @@ schema = {
     [2] = { name = "chats", form = "message", encoding = 2, repeated = true, inner = "chat" },
     [3] = { name = "finish", form = "bool", encoding = 0 },
     [4] = { name = "words_saved", form = "bool", encoding = 0 },
-    [5] = { name = "stores_account_file", form = "bool", encoding = 0 },
   },
   ["move_fetch"] = {
     [1] = { name = "copy", form = "bool", encoding = 0 },
@@ -1289,6 +1276,11 @@ schema = {
   ["origin"] = {
     [1] = { name = "state", form = "message", encoding = 2, inner = "state" },
     [2] = { name = "tree", form = "size", encoding = 2 },
+  },
+  ["part"] = {
+    [1] = { name = "name", form = "size", encoding = 2 },
+    [2] = { name = "version", form = "size", encoding = 2 },
+    [3] = { name = "document", form = "size", encoding = 2 },
   },
   ["plan_record"] = {
     [1] = { name = "ranks", form = "message", encoding = 2, repeated = true, inner = "rank" },

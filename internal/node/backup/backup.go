@@ -43,8 +43,8 @@ const Extension = ".demes-backup"
 // account is the first entry of the archive.
 type account struct {
 	Version  int                         `json:"version"`
-	Account  []byte                      `json:"account"` // an exported account, unencrypted
-	Settings map[storekey.Profile][]byte `json:"settings,omitempty"`
+	Account  []byte                      `json:"account"`            // an exported account, unencrypted
+	Settings map[storekey.Profile][]byte `json:"settings,omitempty"` // only older backups have them here
 
 	Protection Protection `json:"protection,omitzero"`
 }

@@ -22,7 +22,7 @@ import (
 
 // valueRestoring names the profile value that lists the chats a restore has started to write. It is deleted in the
 // same step that installs the account. Until then, DropUnfinished rolls these chats back.
-var valueRestoring = storekey.NewProfile("restoring", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueRestoring = storekey.NewProfile("restoring", storekey.OfDevice, storekey.KeptOnRestore)
 
 // Reader reads a backup that was opened with the correct passphrase.
 type Reader struct {
@@ -76,8 +76,8 @@ func (r *Reader) readAccount() error {
 	if schedule := first.Protection.Schedule; schedule != nil && checkSchedule(*schedule) != nil {
 		return errors.New("a schedule that is not valid")
 	}
-	for _, name := range storekey.AllCopied(storekey.InBackup) {
-		if chosen, has := first.Settings[name]; has {
+	for name, chosen := range first.Settings {
+		if owner := name.Owner(); owner == storekey.Setting || owner == storekey.OfAccount {
 			r.draft[name] = chosen
 		}
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // valueState names the profile value that holds the schedule and the latest results, as JSON.
-var valueState = storekey.NewProfile("backups", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueState = storekey.NewProfile("backups", storekey.OfDevice, storekey.KeptOnRestore)
 
 // clockCheckInterval is how often the scheduler checks the wall clock, because timers stop while a computer
 // sleeps. It is also the retry delay after a failure.

@@ -20,7 +20,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/storekey"
 )
 
@@ -132,13 +132,8 @@ func (w *writer) advance(by int) {
 
 // writeAll writes the account, every chat and the end marker to the archive. If a chat's log is rolled back
 // meanwhile, that chat is written again.
-func (w *writer) writeAll(ctx context.Context) (err error) {
-	first := account{Version: version, Account: w.Account, Protection: w.Protection}
-	settings := storekey.AllCopied(storekey.InBackup)
-	if first.Settings, err = w.readValues(func(name storekey.Profile) bool { return slices.Contains(settings, name) }); err != nil {
-		return err
-	}
-	if err := w.writeJSON(accountName, first); err != nil {
+func (w *writer) writeAll(ctx context.Context) error {
+	if err := w.writeJSON(accountName, account{Version: version, Account: w.Account, Protection: w.Protection}); err != nil {
 		return err
 	}
 	for _, id := range w.Chats {
@@ -258,7 +253,7 @@ func (w *writer) writeChatValues(id demes.ChatID, c *Chat, backedUp map[demes.Ev
 		err = w.writePart(id, part{Values: values})
 	}
 	for name, data := range about {
-		if name == view.PrefsValue.Of(id) {
+		if name == profile.PreferencesValue.Of(id) {
 			data = withoutStars(data, w.erased)
 		}
 		if err == nil {

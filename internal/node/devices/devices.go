@@ -1,5 +1,5 @@
 // Package devices manages the devices of one account. It adds a device to the account through a device link,
-// restores an account into a new profile, and propagates revocations and device names to connected devices
+// restores an account into a new profile, and propagates revocations to connected devices
 // (spec/members.md#devices, spec/members.md#revocations).
 //
 //	new device: Request, Restore ─▶ join protocol ─▶ Linker: the device with the recovery phrase
@@ -33,8 +33,6 @@ type Account struct {
 	Me          *profile.Profile
 	Names       *profile.DeviceNames
 	Revocations *profile.Revocations
-	Verified    *profile.Verified
-	Consent     *profile.Consent
 }
 
 // isRevoked reports whether the user's account has revoked the device.

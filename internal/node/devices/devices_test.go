@@ -33,7 +33,6 @@ func open(values profile.Values, name string) devices.Account {
 	me := must(profile.Open(values, name, now()))
 	return devices.Account{
 		Me: me, Names: must(profile.OpenDeviceNames(me, "laptop")), Revocations: must(profile.OpenRevocations(values)),
-		Verified: must(profile.OpenVerified(values)), Consent: must(profile.OpenConsent(values, me.Account, nil)),
 	}
 }
 
@@ -49,8 +48,8 @@ func newMaker(t *testing.T) maker {
 	m.Linker = devices.NewLinker(devices.LinkerConfig{
 		Values: profile.Draft{}, Account: m.Account, Publish: func(demes.LiveEvent) {}, Now: now, Log: quiet,
 		Addresses: func(context.Context) []string { return []string{"/ip4/127.0.0.1/udp/4001/quic-v1"} },
-		Chats: func(context.Context) []*wire.AddedChat {
-			return []*wire.AddedChat{{Chat: make([]byte, 32), Title: "Ducks"}}
+		Chats: func(context.Context) []profile.Return {
+			return []profile.Return{{Chat: demes.ChatID{}.String(), Title: "Ducks"}}
 		},
 	})
 	var err error
@@ -198,7 +197,7 @@ func TestNewsReachesOnlyWhomItConcerns(t *testing.T) {
 		if got := anns.ReportedDevices(); len(got) != 1 || wire.Device(got[0].GetDevice()) != lost.Me.Device {
 			t.Errorf("Ann hears of %v in other chats, want her lost device", got)
 		}
-		if err := errors.Join(anns.Rename(ann.Me.Cert, "desk", now()), anns.Revoke(lost.Me.Cert)); err != nil {
+		if err := anns.Revoke(lost.Me.Cert); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
@@ -206,11 +205,9 @@ func TestNewsReachesOnlyWhomItConcerns(t *testing.T) {
 			name string
 			devices.Account
 			revoked bool
-			calls   string
-		}{{"Ann's phone", phone, true, "desk"}, {"the lost device", lost, true, ""}, {"Bo", bo, true, ""}, {"Cy", cy, false, ""}} {
-			revoked, calls := who.Revocations.Has(ann.Me.Account, lost.Me.Device), who.Names.Of(ann.Me.Device)
-			if revoked != who.revoked || calls != who.calls {
-				t.Errorf("%s knows the revocation: %v, and the name %q; want %v and %q", who.name, revoked, calls, who.revoked, who.calls)
+		}{{"Ann's phone", phone, true}, {"the lost device", lost, true}, {"Bo", bo, true}, {"Cy", cy, false}} {
+			if revoked := who.Revocations.Has(ann.Me.Account, lost.Me.Device); revoked != who.revoked {
+				t.Errorf("%s knows the revocation: %v, want %v", who.name, revoked, who.revoked)
 			}
 		}
 	})

@@ -10,7 +10,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/node/profile"
-	"github.com/demes-chat/demes/internal/p2p/netsettings"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -19,9 +18,6 @@ const (
 	deviceLinkTTL = 10 * time.Minute
 	// mailLinkTTL replaces it if the user says that the devices are not online together.
 	mailLinkTTL = 24 * time.Hour
-	// maxVerifiedBytes limits the list of verified accounts sent to a new device: the account's chats must fit into
-	// the same response.
-	maxVerifiedBytes = 1 << 20
 	// codeDeclined is the code of the refusal for a device whose link has ended while it waited for the confirmation.
 	codeDeclined = "declined"
 )
@@ -32,7 +28,7 @@ type LinkerConfig struct {
 	// Addresses returns where a new device can dial this one. It may take some seconds.
 	Addresses func(context.Context) []string
 	// Chats returns what a new device needs to join the user's chats.
-	Chats func(context.Context) []*wire.AddedChat
+	Chats func(context.Context) []profile.Return
 	// Relays returns the relays at which a new device can leave its request; none if this device uses no mailbox.
 	Relays  func() []string
 	Mail    Mail
@@ -330,27 +326,18 @@ func (l *Linker) respond(ctx context.Context, maxWait time.Duration, from demes.
 }
 
 // welcome admits a new device to this account: it signs the device's certificate and stores label as the device's
-// name. It returns the WELCOME response, which carries the certificate and the account's chats.
+// name. It returns the WELCOME response, which carries the certificate and the account's document.
 func (l *Linker) welcome(ctx context.Context, device demes.DeviceID, label string) *wire.JoinAnswer {
-	added := &wire.DeviceAdded{
-		Cert: l.cfg.Me.Certify(device, l.cfg.Now()), Name: l.cfg.Me.Name(),
-		Verified: l.cfg.Verified.Encode(maxVerifiedBytes), Consent: l.cfg.Consent.Encode(),
-	}
-	added.Network = l.networkSettings()
+	added := &wire.DeviceAdded{Cert: l.cfg.Me.Certify(device, l.cfg.Now())}
 	if wire.ValidName(label) {
 		if err := l.cfg.Names.Set(added.GetCert(), label, l.cfg.Now()); err != nil {
 			l.cfg.Log.Warn("a new device has no name", "err", err)
 		}
 	}
-	added.Chats = l.cfg.Chats(ctx)
-	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Added: added}
-}
-
-// networkSettings returns the user's stored choice about the DHT and the router. If it cannot be read, both are refused.
-func (l *Linker) networkSettings() []byte {
-	raw, err := l.cfg.Values.Value(netsettings.Key)
-	if err != nil {
-		return []byte(`{"dht":false,"port_mapping":false}`)
+	var err error
+	if added.Account, err = l.cfg.Me.ExportForDevice(l.cfg.Chats(ctx)); err != nil {
+		l.cfg.Log.Warn("a new device waits, because the account cannot be read", "err", err)
+		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 	}
-	return raw
+	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Added: added}
 }

@@ -13,7 +13,7 @@ import (
 // The maker of a device link also reads requests from the link's box (spec/members.md#linking-by-mail).
 
 // valueLink names the profile value that holds a lasting device link as JSON.
-var valueLink = storekey.NewProfile("device link", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueLink = storekey.NewProfile("device link", storekey.OfDevice, storekey.KeptOnRestore)
 
 // linkRecord is the persisted form of a lasting device link.
 type linkRecord struct {

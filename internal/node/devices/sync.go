@@ -34,7 +34,7 @@ type SyncerConfig struct {
 	Log     *slog.Logger
 }
 
-// Syncer exchanges account updates (revocations, device names and device certificates) with connected devices
+// Syncer exchanges account updates (revocations and device certificates) with connected devices
 // (spec/members.md#revocations). A connection loses no frames while it lasts, so an update is sent once per
 // connection and again only when it changes. Usually it is empty and nothing is sent.
 type Syncer struct {
@@ -53,7 +53,7 @@ type sentState struct {
 	hash demes.Hash // zero if the update was empty or none was sent
 }
 
-// NewSyncer returns a Syncer, which exchanges device revocations, names and certificates with peers. It can
+// NewSyncer returns a Syncer, which exchanges device revocations and certificates with peers. It can
 // receive them immediately, but sends nothing until Start is called.
 func NewSyncer(cfg SyncerConfig) *Syncer {
 	return &Syncer{
@@ -62,7 +62,7 @@ func NewSyncer(cfg SyncerConfig) *Syncer {
 	}
 }
 
-// Start launches the goroutine that sends device revocations, names and certificates to peers. Close stops it.
+// Start launches the goroutine that sends device revocations and certificates to peers. Close stops it.
 func (n *Syncer) Start() { go n.run() }
 
 // Close stops the sending goroutine and waits for it to exit.
@@ -71,7 +71,7 @@ func (n *Syncer) Close() {
 	<-n.done
 }
 
-// Wake schedules sending any changed device revocations, names and certificates to peers. It is called, for
+// Wake schedules sending any changed device revocations and certificates to peers. It is called, for
 // example, when a chat's members may have changed. It does not block.
 func (n *Syncer) Wake() {
 	select {
@@ -80,22 +80,13 @@ func (n *Syncer) Wake() {
 	}
 }
 
-// Connected records a new connection to a peer, and schedules resending the device revocations, names and
+// Connected records a new connection to a peer, and schedules resending the device revocations and
 // certificates to that peer.
 func (n *Syncer) Connected(device demes.DeviceID) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.sent[device] = &sentState{}
 	n.Wake()
-}
-
-// Rename persists a new name for one of the user's devices and propagates it to the user's other devices.
-func (n *Syncer) Rename(device *wire.DeviceCert, name string, now demes.Now) error {
-	if err := n.cfg.Names.Set(device, name, now); err != nil {
-		return err
-	}
-	n.notifyDevicesChanged()
-	return nil
 }
 
 // Revoke removes a device from the account and notifies the chats, the UI and peers. On error the revocation is in
@@ -140,7 +131,7 @@ func (n *Syncer) run() {
 	}
 }
 
-// syncAll sends each connected peer the device revocations, names and certificates meant for it, if they have
+// syncAll sends each connected peer the device revocations and certificates meant for it, if they have
 // changed. It first persists any unsaved revocations. It reports whether everything was persisted and sent.
 func (n *Syncer) syncAll() (done bool) {
 	done = n.cfg.Revocations.Save() == nil
@@ -160,7 +151,7 @@ func (n *Syncer) syncAll() (done bool) {
 
 func (n *Syncer) directory() directory { return newDirectory(n.cfg.Chats()) }
 
-// updateFor builds the update to send to the given peer: the device revocations, certificates and names that the
+// updateFor builds the update to send to the given peer: the device revocations and certificates that the
 // peer is allowed to see.
 func (n *Syncer) updateFor(device demes.DeviceID, all directory) *wire.AccountNews {
 	out, account := &wire.AccountNews{}, all.accounts[device]
@@ -175,20 +166,17 @@ func (n *Syncer) updateFor(device demes.DeviceID, all directory) *wire.AccountNe
 	if revoked {
 		return out
 	}
-	// Certificates and names are limited to the peer's own account.
+	// Certificates are limited to the peer's own account.
 	devices := all.people[account]
 	for _, d := range demes.SortedDevices(devices) {
 		if !all.shareChat(device, d) && !n.cfg.Revocations.Has(account, d) && len(out.Elsewhere) < maxElsewhere {
 			out.Elsewhere = append(out.Elsewhere, wire.BareCert(devices[d]))
 		}
 	}
-	if n.cfg.Me.Owns(all.people[n.cfg.Me.Account][device]) {
-		out.Names = n.cfg.Names.All()
-	}
 	return out
 }
 
-// send transmits device revocations, names and certificates to a peer, unless the same data was already sent on
+// send transmits device revocations and certificates to a peer, unless the same data was already sent on
 // this connection. It splits the revocations across frames as needed, and returns false if a frame could not be
 // sent.
 func (n *Syncer) send(to demes.DeviceID, told *sentState, all *wire.AccountNews) (sent bool) {
@@ -210,18 +198,14 @@ func (n *Syncer) send(to demes.DeviceID, told *sentState, all *wire.AccountNews)
 	return true
 }
 
-// HandleUpdate applies the device revocations, names and certificates received from a peer. The revocations take
+// HandleUpdate applies the device revocations and certificates received from a peer. The revocations take
 // effect before the call returns, and so before the peer's next frame is handled.
 func (n *Syncer) HandleUpdate(from demes.DeviceID, sent *wire.AccountNews) {
 	n.applyRevocations(from, sent.GetRevocations())
 	if n.cfg.isRevoked(from) {
 		return
 	}
-	renamed, err := n.cfg.Names.Merge(from, sent.GetNames())
-	if err != nil {
-		n.cfg.Log.Warn("the names of devices cannot be stored", "err", err)
-	}
-	if n.recordReportedDevices(from, sent.GetElsewhere()) || renamed {
+	if n.recordReportedDevices(from, sent.GetElsewhere()) {
 		n.notifyDevicesChanged()
 	}
 }

@@ -1,5 +1,5 @@
 // Package envelopes encrypts reveals (plaintexts that members re-send to each other, spec/members.md#revealing)
-// and chat preferences to their requester, so that a connection's keys alone cannot decrypt them.
+// and the account's document to their requester, so that a connection's keys alone cannot decrypt them.
 package envelopes
 
 import (
@@ -46,7 +46,7 @@ func (e *Envelopes) Seal(to demes.DeviceID, f *wire.Frame) (*wire.Frame, error) 
 	return f, nil
 }
 
-// Key returns this device's HPKE public key, to which peers encrypt the message plaintexts and preferences that it
+// Key returns this device's HPKE public key, to which peers encrypt the plaintexts that it
 // requests. It generates the key pair on first use.
 func (e *Envelopes) Key() (_ []byte, err error) {
 	if e.own == nil {

@@ -19,7 +19,7 @@ import (
 )
 
 // valueOffers is the store key for the open offers.
-var valueOffers = storekey.NewProfile("offers", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueOffers = storekey.NewProfile("offers", storekey.OfDevice, storekey.KeptOnRestore)
 
 const (
 	// maxOffers limits the open offers: a chat cannot have more open invites either.

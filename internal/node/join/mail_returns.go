@@ -19,7 +19,7 @@ import (
 // A further device of a member asks to join in the chat's return box (spec/members.md#returning-by-mail).
 
 // returnKeysPrefix, followed by a chat's ID, names the profile value that holds returnKeys as JSON.
-var returnKeysPrefix = storekey.NewPerChat("return-keys/", storekey.NotInBackup)
+var returnKeysPrefix = storekey.NewPerChat("return-keys/", storekey.OfDevice)
 
 // remailDelay is how long a return waits after a refusal or an unusable welcome before it reads the box again.
 const remailDelay = 24 * time.Hour

@@ -11,7 +11,7 @@ import (
 )
 
 // valueHidden names the profile value that is non-empty while the device hides its trace times.
-var valueHidden = storekey.NewProfile("hide times", storekey.InExport|storekey.InBackup, storekey.KeptOnRestore)
+var valueHidden = storekey.NewProfile("hide times", storekey.Setting, storekey.KeptOnRestore)
 
 const (
 	// maxSpans limits the hiding periods that are remembered. Beyond it, the oldest two are merged.

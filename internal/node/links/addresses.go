@@ -12,7 +12,7 @@ import (
 )
 
 // valueAddresses names the profile value that holds the addresses at which devices were reached, as JSON.
-var valueAddresses = storekey.NewProfile("addresses", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueAddresses = storekey.NewProfile("addresses", storekey.OfDevice, storekey.KeptOnRestore)
 
 const (
 	// maxStoredDevices limits the devices whose addresses are persisted.

@@ -21,7 +21,12 @@ func (f *familyWorld) requireNoFile(owner *person, words string) {
 func TestTheWordsAloneBringTheChatsBack(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, _, cy, di *phone) {
-		words := f.storeAccountFile(di)
+		var words string
+		f.visit(di, func() { // nobody turns the file on
+			words = f.wordsOf(di)
+			_, err := di.SetDesk(ctx, f.chat, demes.DeskChange{Pinned: new(true), Folder: new("Pond"), Draft: new("not for the server")})
+			f.must(err)
+		})
 		f.finish(f.beginMessage(ben))
 		private := f.writeTo(cy, "", di) // later than the first upload
 		f.finish(private.undertaking)
@@ -30,6 +35,9 @@ func TestTheWordsAloneBringTheChatsBack(t *testing.T) {
 		f.visit(p, func() {
 			if name := p.Describe().Name; name != di.owner.name {
 				f.fatalf("the new phone's user is called %q", name)
+			}
+			if desk := p.view().Desk; !desk.Pinned || desk.Folder != "Pond" || desk.Draft != "" {
+				f.fatalf("the new phone has the preferences %+v", desk)
 			}
 		})
 		if di.isListedIn(ben.lastChats[f.chat]) {
@@ -88,6 +96,8 @@ func TestARevokedPhoneCanNeitherReplaceNorWithdrawTheAccountFile(t *testing.T) {
 		}
 		locator := demes.Sum([]byte("another"))
 		replace := &wire.AccountFileAsk{Sealed: []byte("junk"), Locator: locator[:], Agrees: true}
+		stored := demes.Sum(ask(cy, replace).GetAccountFile())
+		replace.Replaces = stored[:]
 		if state := ask(cy, replace).GetState(); state != wire.JoinAnswer_WELCOME {
 			f.fatalf("a member's own file gets %v", state)
 		}

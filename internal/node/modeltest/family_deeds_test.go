@@ -163,11 +163,15 @@ func (f *familyWorld) storeAccountFile(p *phone) (words string) {
 	f.visit(p, func() {
 		f.must(p.SetServerFile(true))
 		f.awaitServerFile(p)
-		all, err := p.Words(ctx)
-		f.must(err)
-		words = strings.Join(all, " ")
+		words = f.wordsOf(p)
 	})
 	return words
+}
+
+func (f *familyWorld) wordsOf(p *phone) string {
+	all, err := p.Words(ctx)
+	f.must(err)
+	return strings.Join(all, " ")
 }
 
 // awaitServerFile waits until a running phone has nothing more to tell the server, and returns what it shows.

@@ -22,7 +22,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-var valueMove = storekey.NewProfile("move", storekey.NotInBackup, storekey.DeletedOnRestore)
+var valueMove = storekey.NewProfile("move", storekey.OfDevice, storekey.DeletedOnRestore)
 
 var errNoMove = demes.Problem(demes.CodeWrongPhase, "No move is under way", "Begin one, and confirm the new device.")
 
@@ -39,9 +39,6 @@ type Node interface {
 	// LinkedOwnDevices returns the account's other devices that are connected, and not revoked.
 	LinkedOwnDevices() []demes.DeviceID
 	Send(to demes.DeviceID, news *wire.AccountNews)
-	// StoresAccountFile and AdoptAccountFile carry the user's consent to the file at a server.
-	StoresAccountFile() bool
-	AdoptAccountFile() error
 }
 
 // Config holds the dependencies of a Mover.
@@ -254,7 +251,7 @@ func (m *Mover) send(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ask := &wire.MoveAsk{Seed: m.cfg.Me.Seed(), WordsSaved: account.WordsSaved, StoresAccountFile: m.cfg.Node.StoresAccountFile(), Finish: now.IsFinishing}
+	ask := &wire.MoveAsk{Seed: m.cfg.Me.Seed(), WordsSaved: account.WordsSaved, Finish: now.IsFinishing}
 	for _, chat := range chats {
 		manifest := chat.manifestVersion()
 		ask.Chats = append(ask.Chats, &wire.MoveAsk_Chat{
@@ -304,10 +301,5 @@ func (m *Mover) receive(ctx context.Context, from demes.DeviceID, ask *wire.Move
 
 // adopt persists the seed last, so that a crash repeats the rest.
 func (m *Mover) adopt(ask *wire.MoveAsk) error {
-	if ask.GetStoresAccountFile() {
-		if err := m.cfg.Node.AdoptAccountFile(); err != nil {
-			return err
-		}
-	}
 	return m.cfg.Me.AdoptSeed(ask.GetSeed(), ask.GetWordsSaved())
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // inheritedValue holds, by the hash of each name, the hashes of the values that the old device has supplied for a chat.
-var inheritedValue = storekey.NewPerChat("inherited ", storekey.NotInBackup)
+var inheritedValue = storekey.NewPerChat("inherited ", storekey.OfDevice)
 
 // inheritValues copies the old device's values of a chat. One that this device has written itself stays.
 func (h *heir) inheritValues(ctx context.Context, from demes.DeviceID, own Chat, values []*wire.MoveManifest_Value) error {

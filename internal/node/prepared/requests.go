@@ -12,7 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-var valueRequests = storekey.NewProfile("prepared joins", storekey.NotInBackup, storekey.DeletedOnRestore)
+var valueRequests = storekey.NewProfile("prepared joins", storekey.OfDevice, storekey.DeletedOnRestore)
 
 const (
 	// maxListed bounds the links that count in one list.

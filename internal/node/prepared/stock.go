@@ -19,7 +19,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-var valueStock = storekey.NewProfile("prepared chats", storekey.NotInBackup, storekey.DeletedOnRestore)
+var valueStock = storekey.NewProfile("prepared chats", storekey.OfDevice, storekey.DeletedOnRestore)
 
 const listTopic = "prepared"
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
-	"github.com/demes-chat/demes/internal/p2p/netsettings"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -20,11 +19,11 @@ import (
 // Names of the flags that record the user's backup and recovery actions.
 var (
 	// has written the 24 words down
-	valueWordsSaved = storekey.NewProfile("words-saved", storekey.NotInBackup, storekey.DeletedOnRestore)
+	valueWordsSaved = storekey.NewProfile("words-saved", storekey.OfDevice, storekey.DeletedOnRestore)
 	// has exported the account
-	valueBackupSaved = storekey.NewProfile("backup-saved", storekey.NotInBackup, storekey.DeletedOnRestore)
+	valueBackupSaved = storekey.NewProfile("backup-saved", storekey.OfDevice, storekey.DeletedOnRestore)
 	// has restored the account from its words
-	valueRecovered = storekey.NewProfile("recovered", storekey.NotInBackup, storekey.DeletedOnRestore)
+	valueRecovered = storekey.NewProfile("recovered", storekey.OfDevice, storekey.DeletedOnRestore)
 )
 
 // CheckEmpty returns a user-facing error if the profile already has an account, which must not be overwritten.
@@ -77,51 +76,27 @@ func (d Draft) setAccount(seed []byte) error {
 func Enrol(values Values, account demes.AccountID, key ed25519.PrivateKey, added *wire.DeviceAdded) error {
 	device, certified, err := wire.OpenCert(added.GetCert())
 	if err != nil || device != demes.DeviceID(key.Public().(ed25519.PublicKey)) || certified != account {
-		return demes.Problem(demes.CodeRefused, "Your other device sent an answer that does not fit",
-			"Update DeMes on both, and make a new link.")
+		return errUnfitAnswer
 	}
-	var returns []Return
-	for _, one := range added.GetChats() {
-		if r := NewReturn(one); len(returns) < MaxChats && r.Check() == nil {
-			returns = append(returns, r)
-		}
-	}
-	network, err := values.Value(netsettings.Key)
+	b, err := parseExport(added.GetAccount())
 	if err != nil {
-		return err
+		return errUnfitAnswer
 	}
 	return install(values, func(d Draft) error {
-		if len(added.GetNetwork()) > 0 {
-			d[netsettings.Key] = netsettings.Stricter(network, added.GetNetwork())
-		}
-		if wire.ValidName(added.GetName()) {
-			d[valueName] = []byte(added.GetName())
-		}
-		if _, err := parseMarks(added.GetVerified()); err == nil {
-			d[valueVerified] = added.GetVerified()
-		}
-		if _, err := parseChoices(added.GetConsent()); err == nil {
-			d[valueConsent] = added.GetConsent()
-		}
-		d[valueCert], d[valueDevice] = wire.Marshal(added.GetCert()), key.Seed()
-		return setReturns(d, returns)
+		d[valueName], d[valueCert], d[valueDevice] = []byte(b.Name), wire.Marshal(added.GetCert()), key.Seed()
+		return b.stage(d)
 	})
 }
+
+var errUnfitAnswer = demes.Problem(demes.CodeRefused, "Your other device sent an answer that does not fit", "Update DeMes on both, and make a new link.")
 
 // accountExport is the plaintext of an exported account: the user's identity, and how to find the chats again. It
 // has no device key and no chat state, because two devices with the same keys would break each other's encryption.
 type accountExport struct {
-	Version  int             `json:"version"`
-	Seed     string          `json:"seed"` // base64
-	Name     string          `json:"name"`
-	Verified json.RawMessage `json:"verified,omitempty"` // the profile value valueVerified
-	Consent  json.RawMessage `json:"consent,omitempty"`  // the profile value valueConsent
-	Chats    []Return        `json:"chats,omitempty"`
-	// The corresponding profile values: wire.AccountNews messages, in base64.
-	Revocations []byte `json:"revocations,omitempty"`
-	DeviceNames []byte `json:"device_names,omitempty"`
-
-	Settings map[storekey.Profile][]byte `json:"settings,omitempty"` // values by their names
+	Version int    `json:"version"`
+	Seed    string `json:"seed"` // base64
+	Name    string `json:"name"`
+	Document
 }
 
 const exportVersion = 1
@@ -138,7 +113,7 @@ func (p *Profile) CheckExport(passphrase string) error {
 // Export returns the account as a file encrypted with the passphrase. chats lists the account's chats, so that an
 // importing device can rejoin them.
 func (p *Profile) Export(passphrase string, chats []Return) ([]byte, error) {
-	raw, err := p.Exportable(chats)
+	raw, err := p.exportable(p.Seed(), chats, func(d *Document) error { return d.loadPreferences(p.values) })
 	if err != nil {
 		return nil, err
 	}
@@ -149,27 +124,45 @@ func (p *Profile) Export(passphrase string, chats []Return) ([]byte, error) {
 	return sealed, err
 }
 
-// Exportable returns the account as unencrypted JSON, for an export or a backup. The JSON holds the key seed,
-// display name, settings, verified and blocked accounts, device names, revocations and the given chats.
-func (p *Profile) Exportable(chats []Return) ([]byte, error) { return p.exportable(p.Seed(), chats) }
+// Exportable returns the account as unencrypted JSON, for a backup. That has the preferences with each chat.
+func (p *Profile) Exportable(chats []Return) ([]byte, error) {
+	return p.exportable(p.Seed(), chats, func(*Document) error { return nil })
+}
 
-// SeedlessExport is like Exportable, for a reader who has the 24 words.
-func (p *Profile) SeedlessExport(chats []Return) ([]byte, error) { return p.exportable(nil, chats) }
+// ExportForDevice is like Exportable, for a further device. It has no seed, and neither portrait nor preferences: those
+// follow with the chats, encrypted to that device.
+func (p *Profile) ExportForDevice(chats []Return) ([]byte, error) {
+	return p.exportable(nil, chats, func(d *Document) error {
+		d.Portrait = nil
+		return nil
+	})
+}
 
-func (p *Profile) exportable(seed []byte, chats []Return) ([]byte, error) {
-	chosen, err := exportSettings(p.values)
+// SeedlessExport is like Exportable, for a reader who has the 24 words. It has the lasting
+// preferences, and no portrait: the chats bring that.
+func (p *Profile) SeedlessExport(chats []Return, withStars bool) ([]byte, error) {
+	return p.exportable(nil, chats, func(d *Document) error {
+		d.Portrait = nil
+		err := d.loadPreferences(p.values)
+		if !withStars {
+			for chat, chosen := range d.Preferences {
+				chosen.Stars = nil
+				d.Preferences[chat] = chosen
+			}
+		}
+		return err
+	})
+}
+
+func (p *Profile) exportable(seed []byte, chats []Return, adjust func(*Document) error) ([]byte, error) {
+	d, err := loadDocument(p.values, chats)
+	if err == nil {
+		err = adjust(&d)
+	}
 	if err != nil {
 		return nil, err
 	}
-	b := accountExport{Version: exportVersion, Seed: base64.StdEncoding.EncodeToString(seed), Name: p.Name(), Chats: chats, Settings: chosen}
-	for name, into := range map[storekey.Profile]*[]byte{
-		valueVerified: (*[]byte)(&b.Verified), valueConsent: (*[]byte)(&b.Consent), valueRevocations: &b.Revocations, valueDeviceNames: &b.DeviceNames,
-	} {
-		if *into, err = p.values.Value(name); err != nil {
-			return nil, err
-		}
-	}
-	return json.Marshal(b)
+	return json.Marshal(accountExport{Version: exportVersion, Seed: base64.StdEncoding.EncodeToString(seed), Name: p.Name(), Document: d})
 }
 
 // View returns the account and device IDs and the backup and recovery flags, for display.
@@ -203,34 +196,34 @@ func OpenExport(sealed []byte, passphrase string) (*Exported, error) {
 
 // ReadExport parses and validates the unencrypted JSON of an account export.
 func ReadExport(raw []byte) (*Exported, error) {
-	b, seed, err := parseExport(raw)
+	b, err := parseExport(raw)
 	if err != nil {
 		return nil, err
+	}
+	seed, err := base64.StdEncoding.DecodeString(b.Seed)
+	if err != nil {
+		return nil, badExportError(err)
+	}
+	if len(seed) != ed25519.SeedSize {
+		return nil, badExportError(fmt.Errorf("a seed of %d bytes", len(seed)))
 	}
 	return &Exported{content: b, seed: seed}, nil
 }
 
 // ReadSeedlessExport is like ReadExport, for the result of SeedlessExport and the seed from the 24 words.
 func ReadSeedlessExport(raw, seed []byte) (*Exported, error) {
-	b, _, err := parseExportWith(raw, seed)
+	b, err := parseExport(raw)
 	if err != nil {
 		return nil, err
 	}
 	return &Exported{content: b, seed: seed, byWords: true}, nil
 }
 
-// Chats returns the chats to return to.
-func (e *Exported) Chats() []Return { return e.content.Chats }
+// Document returns the account's facts.
+func (e *Exported) Document() *Document { return &e.content.Document }
 
-// Consent returns what Consent.Merge takes, or nothing.
-func (e *Exported) Consent() []byte { return e.content.Consent }
-
-// Revocations returns the revocations that the exporting device knew.
-func (e *Exported) Revocations() []*wire.Revocation {
-	news := &wire.AccountNews{}
-	_ = wire.Unmarshal(e.content.Revocations, news) // it was validated
-	return news.GetRevocations()
-}
+// HasSettings reports whether the export includes the user's settings. Exports from older releases do not.
+func (e *Exported) HasSettings() bool { return e.content.Settings != nil }
 
 // Import installs the exported account in an empty profile. At its first start the profile gets a new device,
 // which rejoins the account's chats.
@@ -245,59 +238,30 @@ func (e *Exported) Import(values Values) error {
 		} else {
 			d[valueBackupSaved] = []byte{1}
 		}
-		d[valueVerified], d[valueConsent] = e.content.Verified, e.content.Consent
-		d[valueRevocations], d[valueDeviceNames] = e.content.Revocations, e.content.DeviceNames
-		return errors.Join(setReturns(d, e.content.Chats), importSettings(d, e.content.Settings), d.setAccount(e.seed))
+		return errors.Join(e.content.stage(d), d.setAccount(e.seed))
 	})
 }
 
-// parseExport decodes and validates an account export, and also returns the account's seed. Validation is needed
-// because another version or program may have written the file.
-func parseExport(raw []byte) (accountExport, []byte, error) { return parseExportWith(raw, nil) }
-
-// parseExportWith is like parseExport. A given seed replaces the file's.
-func parseExportWith(raw, given []byte) (b accountExport, seed []byte, err error) {
+// parseExport decodes and validates an account export, except for its seed. Validation is needed because another
+// version or program may have written the file.
+func parseExport(raw []byte) (b accountExport, err error) {
 	err = json.Unmarshal(raw, &b) // it reads the version even if another field has another type
 	if b.Version > exportVersion || err == nil && b.Version != exportVersion {
-		return b, nil, demes.Problem(demes.CodeBadInput, "The file was made by another version of DeMes", "Update DeMes, then import it again.")
+		return b, demes.Problem(demes.CodeBadInput, "The file was made by another version of DeMes", "Update DeMes, then import it again.")
 	}
 	if err == nil {
 		err = readFirstReleaseChats(raw, b.Chats)
 	}
+	if err == nil && !wire.ValidName(b.Name) {
+		err = errors.New("no name")
+	}
+	if err == nil {
+		err = b.check()
+	}
 	if err != nil {
-		return b, nil, badExportError(err)
+		return b, badExportError(err)
 	}
-	seed = given
-	if given == nil {
-		seed, err = base64.StdEncoding.DecodeString(b.Seed)
-	}
-	switch {
-	case err != nil:
-		return b, nil, badExportError(err)
-	case len(seed) != ed25519.SeedSize:
-		return b, nil, badExportError(fmt.Errorf("a seed of %d bytes", len(seed)))
-	case !wire.ValidName(b.Name):
-		return b, nil, badExportError(fmt.Errorf("no name"))
-	case len(b.Chats) > MaxChats:
-		return b, nil, badExportError(fmt.Errorf("%d chats", len(b.Chats)))
-	}
-	if len(b.Verified) > 0 {
-		if _, err := parseMarks(b.Verified); err != nil {
-			return b, nil, badExportError(err)
-		}
-	}
-	if err := errors.Join(wire.Unmarshal(b.Revocations, &wire.AccountNews{}), wire.Unmarshal(b.DeviceNames, &wire.AccountNews{})); err != nil {
-		return b, nil, badExportError(err)
-	}
-	if _, err := parseChoices(b.Consent); err != nil {
-		return b, nil, badExportError(err)
-	}
-	for _, c := range b.Chats {
-		if err := c.Check(); err != nil {
-			return b, nil, badExportError(err)
-		}
-	}
-	return b, seed, nil
+	return b, nil
 }
 
 // readFirstReleaseChats decodes the chat list of an account export that the program's first release wrote, and

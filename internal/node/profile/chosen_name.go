@@ -9,10 +9,10 @@ import (
 
 // valueChosenName names the profile value with the display name that the user chose most recently on any device,
 // and when, as a wire.Profile. A name passed at startup is not such a choice.
-var valueChosenName = storekey.NewProfile("name chosen", storekey.NotInBackup, storekey.DeletedOnRestore)
+var valueChosenName = storekey.NewProfile("name chosen", storekey.OfDevice, storekey.DeletedOnRestore)
 
 // valueRenaming is the write-ahead record of ChooseName, which changes several values.
-var valueRenaming = storekey.NewProfile("renaming", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueRenaming = storekey.NewProfile("renaming", storekey.OfDevice, storekey.KeptOnRestore)
 
 func (p *Profile) openChosenName() error {
 	raw, err := p.values.Value(valueChosenName)

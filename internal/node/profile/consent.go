@@ -17,16 +17,13 @@ import (
 )
 
 // valueConsent names the profile value that holds the blocked accounts and the chat requests, as JSON.
-var valueConsent = storekey.NewProfile("consent", storekey.SavedByOwner, storekey.DeletedOnRestore)
+var valueConsent = storekey.NewProfile("consent", storekey.OfAccount, storekey.DeletedOnRestore)
 
 const (
 	// MaxBlocked limits the block entries, including lifted blocks.
 	MaxBlocked = 1_000
 	// maxRequests bounds the requests: one for each chat, and as many for joins that have failed.
 	maxRequests = 2 * MaxChats
-	// maxPartEntries is how many blocks or requests are sent to another device at once, so that they fit into a
-	// JoinAsk.
-	maxPartEntries = 100
 )
 
 // choices is the persisted state of Consent. The devices of an account exchange it, and merging in any order gives
@@ -239,7 +236,7 @@ func (c *Consent) Forget(id demes.ChatID) error {
 // settings. It is never 0.
 func (c *Consent) Version() uint64 { return c.current.Load().version }
 
-// Encode returns the blocked accounts, chat invitations and privacy settings as JSON for a new device, or nil if
+// Encode returns the blocked accounts, chat invitations and privacy settings as JSON for another device, or nil if
 // there are none.
 func (c *Consent) Encode() []byte { return c.current.Load().encode() }
 
@@ -250,33 +247,6 @@ func (all choices) encode() []byte {
 	}
 	raw, _ := json.Marshal(all) // strings and numbers never fail
 	return raw
-}
-
-// Parts returns the blocked accounts, chat invitations and privacy settings as small JSON chunks, for syncing to
-// the user's other devices. The receiver passes each chunk to the Merge method.
-func (c *Consent) Parts() (out [][]byte) {
-	all := c.current.Load()
-	if all.Hidden != (hidden{}) {
-		out = append(out, choices{Hidden: all.Hidden}.encode())
-	}
-	for _, part := range split(all.Blocks) {
-		out = append(out, choices{Blocks: part}.encode())
-	}
-	for _, part := range split(all.Requests) {
-		out = append(out, choices{Requests: part}.encode())
-	}
-	return out
-}
-
-func split[T any](all map[string]T) (parts []map[string]T) {
-	for keys := range slices.Chunk(slices.Sorted(maps.Keys(all)), maxPartEntries) {
-		part := map[string]T{}
-		for _, key := range keys {
-			part[key] = all[key]
-		}
-		parts = append(parts, part)
-	}
-	return parts
 }
 
 // Merge adds the blocked accounts, chat invitations and privacy settings from another of the user's devices to the

@@ -25,10 +25,9 @@ func newConsent(t *testing.T, stored choices) *Consent {
 
 func (c *Consent) tell(t *testing.T, to *Consent) {
 	t.Helper()
-	for _, part := range c.Parts() {
-		if err := to.Merge(part); err != nil || len(part) > wire.MaxJoinAsk-16 {
-			t.Fatalf("a part of %d bytes: %v", len(part), err)
-		}
+	raw := c.Encode()
+	if err := to.Merge(raw); err != nil || len(raw) > wire.MaxFrame*3/4 {
+		t.Fatalf("a part of %d bytes: %v", len(raw), err)
 	}
 }
 
@@ -50,7 +49,7 @@ func TestTheFullestListOfBlocksReachesAnotherDevice(t *testing.T) {
 	for n := range MaxBlocked {
 		id := demes.Sum(fmt.Append(nil, n))
 		stored.Blocks[demes.AccountID(id).String()] = block{Name: name, At: 1 << 60}
-		if n < maxPartEntries {
+		if n < MaxChats {
 			stored.Requests[demes.ChatID(id).String()] = request{By: demes.PersonView{Account: demes.AccountID(id).String(), Name: name}, At: 1 << 60, Accepted: true}
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // valueDeviceNames names the profile value that holds the names of the account's devices, as a wire.AccountNews.
-var valueDeviceNames = storekey.NewProfile("device names", storekey.SavedByOwner, storekey.DeletedOnRestore)
+var valueDeviceNames = storekey.NewProfile("device names", storekey.OfAccount, storekey.DeletedOnRestore)
 
 // DeviceNames stores the names that the user gives their own devices. They are replicated among those devices and
 // disclosed to nobody else.
@@ -53,12 +53,12 @@ func (n *DeviceNames) Of(device demes.DeviceID) string {
 	return n.all[device].GetName()
 }
 
-// All returns the names of the user's devices with their certificates, sorted by device ID. This device is listed
-// even if it has no name, because a recipient of the list authenticates the sender by that entry.
-func (n *DeviceNames) All() []*wire.DeviceName {
+// Encode returns the names for another device of the user, or nil if there are none.
+func (n *DeviceNames) Encode() []byte {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return sortedNames(n.all)
+	named := slices.DeleteFunc(sortedNames(n.all), func(one *wire.DeviceName) bool { return one.GetName() == "" })
+	return wire.Marshal(&wire.AccountNews{Names: named})
 }
 
 func sortedNames(all map[demes.DeviceID]*wire.DeviceName) (out []*wire.DeviceName) {
@@ -78,13 +78,9 @@ func (n *DeviceNames) Set(cert *wire.DeviceCert, name string, now demes.Now) err
 	return n.save(next)
 }
 
-// Merge applies the device names received from a peer, if the peer belongs to this account; for each device the
-// later name wins. It reports whether any name changed.
-func (n *DeviceNames) Merge(from demes.DeviceID, sent []*wire.DeviceName) (learned bool, err error) {
-	at := slices.IndexFunc(sent, func(one *wire.DeviceName) bool { return wire.Device(one.GetCert().GetDevice()) == from })
-	if at < 0 || len(sent) > wire.MaxNews || !n.me.Owns(sent[at].GetCert()) {
-		return false, nil
-	}
+// Merge applies the names from another device of the user; for each device the later name wins. It reports whether
+// any name changed.
+func (n *DeviceNames) Merge(sent []*wire.DeviceName) (learned bool, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	next := maps.Clone(n.all)

@@ -49,7 +49,7 @@ func TestAnInterruptedRestoreLeavesTheWholeAccountOrNothing(t *testing.T) {
 		"words": func(v Values) error { return Recover(v, seed, "Ann before") },
 		"file":  (&Exported{content: accountExport{Name: "Ann before"}, seed: seed}).Import,
 		"link": func(v Values) error {
-			return Enrol(v, accountOf(seed), device, &wire.DeviceAdded{Cert: cert, Name: "Ann before"})
+			return Enrol(v, accountOf(seed), device, &wire.DeviceAdded{Cert: cert, Account: []byte(`{"version":1,"name":"Ann before"}`)})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 )
 
 // valuePortrait names the profile value that holds the user's picture, as a wire.Portrait without a certificate.
-var valuePortrait = storekey.NewProfile("portrait", storekey.InBackup, storekey.DeletedOnRestore)
+var valuePortrait = storekey.NewProfile("portrait", storekey.OfAccount, storekey.DeletedOnRestore)
 
 // Portrait stores the user's profile picture. Among the user's devices, the most recent choice wins.
 type Portrait struct {

@@ -33,16 +33,16 @@ type Values interface {
 // Names of the values that identify the profile's owner.
 var (
 	// the account's seed; not on a device that was added to an account
-	valueAccount = storekey.NewProfile("account", storekey.SavedByOwner, storekey.DeletedOnRestore)
+	valueAccount = storekey.NewProfile("account", storekey.OfAccount, storekey.DeletedOnRestore)
 	// the seed of the device's key
-	valueDevice = storekey.NewProfile("device", storekey.NotInBackup, storekey.DeletedOnRestore)
+	valueDevice = storekey.NewProfile("device", storekey.OfDevice, storekey.DeletedOnRestore)
 	// the DeviceCert of that key
-	valueCert = storekey.NewProfile("cert", storekey.NotInBackup, storekey.DeletedOnRestore)
+	valueCert = storekey.NewProfile("cert", storekey.OfDevice, storekey.DeletedOnRestore)
 	// the display name
-	valueName = storekey.NewProfile("name", storekey.SavedByOwner, storekey.DeletedOnRestore)
+	valueName = storekey.NewProfile("name", storekey.OfAccount, storekey.DeletedOnRestore)
 
 	// set until the user has chosen or confirmed the name
-	valueNameGuessed = storekey.NewProfile("name-guessed", storekey.NotInBackup, storekey.DeletedOnRestore)
+	valueNameGuessed = storekey.NewProfile("name-guessed", storekey.OfDevice, storekey.DeletedOnRestore)
 )
 
 // fallbackName is the display name used when the operating system provides none.

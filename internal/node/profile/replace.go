@@ -12,7 +12,7 @@ import (
 
 // valueReplace names the write-ahead record, in JSON, of an account that is replacing the profile's current one.
 // After a crash, the next start completes the replacement.
-var valueReplace = storekey.NewProfile("replace", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueReplace = storekey.NewProfile("replace", storekey.OfDevice, storekey.KeptOnRestore)
 
 // Draft is an in-memory set of profile values, used to stage an account before it is installed. It implements
 // Values.
@@ -83,7 +83,7 @@ func redo(values Values, record storekey.Profile) error {
 }
 
 // valueRestoreBegun names the flag that is set from the start of a restore until it succeeds or fails.
-var valueRestoreBegun = storekey.NewProfile("restore begun", storekey.NotInBackup, storekey.DeletedOnRestore)
+var valueRestoreBegun = storekey.NewProfile("restore begun", storekey.OfDevice, storekey.DeletedOnRestore)
 
 // BeginRestore persists a flag that a backup is being restored, so that an interruption can be detected. Replace
 // or EndRestore clears it.

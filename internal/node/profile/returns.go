@@ -13,7 +13,7 @@ import (
 )
 
 // valueReturns names the profile value that lists the chats to rejoin, as JSON.
-var valueReturns = storekey.NewProfile("returns", storekey.SavedByOwner, storekey.DeletedOnRestore)
+var valueReturns = storekey.NewProfile("returns", storekey.OfAccount, storekey.DeletedOnRestore)
 
 // MaxReturnContacts limits the contacts listed per chat. The most active members may have left by the time an old
 // export is imported.

@@ -12,7 +12,7 @@ import (
 )
 
 // valueRevocations names the profile value that holds all revocations, as a wire.AccountNews.
-var valueRevocations = storekey.NewProfile("revocations", storekey.SavedByOwner, storekey.DeletedOnRestore)
+var valueRevocations = storekey.NewProfile("revocations", storekey.OfAccount, storekey.DeletedOnRestore)
 
 const (
 	// MaxRevocations limits the revocations accepted from peers per account. Each names a device that the account has

@@ -112,16 +112,16 @@ func TestRevocationsOfOneAccountLeaveRoomForOthers(t *testing.T) {
 	}
 }
 
-func TestOnlyOwnDevicesNameDevices(t *testing.T) {
+func TestOnlyOwnDevicesAreNamed(t *testing.T) {
 	laptop, _ := deviceOf(t, 1)
 	other, _ := deviceOf(t, 2)
 	names, err := profile.OpenDeviceNames(laptop, "tower")
 	if err != nil {
 		t.Fatal(err)
 	}
-	sent := []*wire.DeviceName{{Cert: other.Cert}, {Cert: laptop.Cert, Name: "remove me", AtMs: 2e12}}
-	if _, err := names.Merge(other.Device, sent); err != nil || names.Of(laptop.Device) != "tower" {
-		t.Errorf("the laptop is called %q, %v", names.Of(laptop.Device), err)
+	sent := []*wire.DeviceName{{Cert: other.Cert, Name: "not Ann's", AtMs: 2e12}}
+	if _, err := names.Merge(sent); err != nil || names.Of(other.Device) != "" {
+		t.Errorf("another person's device is called %q, %v", names.Of(other.Device), err)
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 
 // valueVerified names the profile value that holds the accounts whose safety number the user has compared, as
 // JSON.
-var valueVerified = storekey.NewProfile("verified", storekey.SavedByOwner, storekey.DeletedOnRestore)
+var valueVerified = storekey.NewProfile("verified", storekey.OfAccount, storekey.DeletedOnRestore)
 
 const (
 	// maxVerified bounds those accounts, and maxDevices the devices of one; nobody
@@ -24,10 +24,11 @@ const (
 	maxDevices  = 8_000 // eight in each of a thousand chats
 )
 
-// mark records that the user compared an account's safety number.
+// mark records that the user compared an account's safety number, or has taken that back.
 type mark struct {
 	Devices []string  `json:"devices"` // the account's devices in all chats at that time; see fingerprint
-	At      time.Time `json:"at"`
+	At      time.Time `json:"at"`      // the later decision wins
+	Lifted  bool      `json:"lifted,omitempty"`
 }
 
 // Verified stores the accounts whose safety numbers the user has compared. An account stays verified only while
@@ -55,21 +56,27 @@ func OpenVerified(values Values) (*Verified, error) {
 	return s, nil
 }
 
-// Encode returns the verified accounts as JSON for another device of this account, or nil if there are none or the
-// encoding exceeds maxBytes.
-func (s *Verified) Encode(maxBytes int) []byte {
+// Encode returns the marks as JSON for another device of this account, or nil if there are none.
+func (s *Verified) Encode() []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	raw, err := json.Marshal(s.marks)
-	if err != nil || len(s.marks) == 0 || len(raw) > maxBytes {
+	return encodeMarks(s.marks)
+}
+
+func encodeMarks(marks map[string]mark) []byte {
+	if len(marks) == 0 {
 		return nil
 	}
+	raw, _ := json.Marshal(marks) // their times are from the clock or from JSON
 	return raw
 }
 
 // parseMarks decodes the JSON list of verified accounts from a profile or an export, and enforces its size limits.
 func parseMarks(raw []byte) (map[string]mark, error) {
 	marks := map[string]mark{}
+	if len(raw) == 0 {
+		return marks, nil
+	}
 	if err := json.Unmarshal(raw, &marks); err != nil {
 		return nil, err
 	}
@@ -135,7 +142,7 @@ func (s *Verified) Annotate(v *demes.ChatView) {
 // held.
 func (s *Verified) isVerified(account string) bool {
 	m, marked := s.marks[account]
-	if !marked {
+	if !marked || m.Lifted {
 		return false
 	}
 	for _, devices := range s.seen[account] {
@@ -153,9 +160,9 @@ func (s *Verified) isVerified(account string) bool {
 func (s *Verified) State(account string) (verified, changed bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, marked := s.marks[account]
+	m, marked := s.marks[account]
 	verified = s.isVerified(account)
-	return verified, marked && !verified
+	return verified, marked && !m.Lifted && !verified
 }
 
 // Mark persists that the user has verified an account by comparing safety numbers. The verification covers only
@@ -168,41 +175,71 @@ func (s *Verified) Mark(account string, chats []demes.ChatView, at time.Time) er
 	}
 	slices.Sort(m.Devices)
 	m.Devices = slices.Compact(m.Devices)
-	return s.update(account, func(marks map[string]mark) error {
-		delete(marks, account)
-		if len(marks) >= maxVerified {
-			return demes.Problem(demes.CodeTooMany, "Too many people are verified", "Remove the verification of somebody whom you share no chat with any more.")
-		}
-		marks[account] = m
-		return nil
-	})
+	return s.decide(account, m)
 }
 
-// Unmark removes an account's verification and persists the change.
-func (s *Verified) Unmark(account string) error {
-	return s.update(account, func(marks map[string]mark) error { delete(marks, account); return nil })
+// Unmark takes back an account's verification, and persists that.
+func (s *Verified) Unmark(account string, at time.Time) error {
+	return s.decide(account, mark{At: at, Lifted: true})
 }
 
-// update applies change to a copy of the verified accounts, and persists the result before it takes effect. It
-// also clears the cached device list of account.
-func (s *Verified) update(account string, change func(map[string]mark) error) error {
+// decide persists the user's decision. It supersedes the previous one despite clock skew.
+func (s *Verified) decide(account string, m mark) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	marks := maps.Clone(s.marks)
-	if err := change(marks); err != nil {
-		return err
+	old, isKnown := s.marks[account]
+	if m.Lifted && (!isKnown || old.Lifted) {
+		return nil
 	}
-	var raw []byte // empty deletes the value
-	if len(marks) > 0 {
-		var err error
-		if raw, err = json.Marshal(marks); err != nil {
-			return err
+	if isKnown && !m.At.After(old.At) {
+		m.At = old.At.Add(time.Millisecond)
+	}
+	if !isKnown && s.countMarked() >= maxVerified {
+		return demes.Problem(demes.CodeTooMany, "Too many people are verified", "Remove the verification of somebody whom you share no chat with any more.")
+	}
+	return s.put(map[string]mark{account: m})
+}
+
+func (s *Verified) countMarked() (count int) {
+	for _, m := range s.marks {
+		if !m.Lifted {
+			count++
 		}
 	}
-	if err := s.values.SetValue(valueVerified, raw); err != nil {
+	return count
+}
+
+// Merge adopts the later decisions of another of the user's devices, and reports whether there were any. Of two
+// simultaneous ones, the lifted mark wins.
+func (s *Verified) Merge(raw []byte) (changed bool, err error) {
+	theirs, err := parseMarks(raw)
+	if err != nil {
+		return false, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(theirs, func(account string, m mark) bool {
+		old := s.marks[account]
+		winsTie := m.At.Equal(old.At) && m.Lifted && !old.Lifted
+		return !m.At.After(old.At) && !winsTie
+	})
+	if len(theirs) == 0 {
+		return false, nil
+	}
+	return true, s.put(theirs)
+}
+
+// put persists marks before they take effect. Beyond the limit, it evicts the lifted ones first. s.mu must be held.
+func (s *Verified) put(more map[string]mark) error {
+	marks := maps.Clone(s.marks)
+	maps.Copy(marks, more)
+	trim(marks, maxVerified, func(_ string, m mark) (bool, int64) { return !m.Lifted, m.At.UnixMilli() })
+	if err := s.values.SetValue(valueVerified, encodeMarks(marks)); err != nil {
 		return err
 	}
 	s.marks = marks
-	delete(s.seen, account)
+	for account := range more {
+		delete(s.seen, account)
+	}
 	return nil
 }

@@ -53,20 +53,45 @@ type unreadable struct{ memory }
 
 func (unreadable) Value(storekey.Profile) ([]byte, error) { return nil, errors.New("the disk fails") }
 
-func TestANewDeviceGetsTheMarksWhileTheStoreCannotBeRead(t *testing.T) {
+func TestAnotherDeviceGetsTheMarksWhileTheStoreCannotBeRead(t *testing.T) {
 	values := memory{}
 	s, err := OpenVerified(values)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := s.Encode(1000); got != nil {
+	if got := s.Encode(); got != nil {
 		t.Errorf("without marks it gets %s, want nothing", got)
 	}
 	s.values = unreadable{values}
 	if err := s.Mark("bo", nil, time.UnixMilli(1_600_000_000_000)); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := string(s.Encode(1000)), string(values[valueVerified]); got != want {
+	if got, want := string(s.Encode()), string(values[valueVerified]); got != want {
 		t.Errorf("it gets %q, want %q", got, want)
+	}
+}
+
+func TestAnOldCopyUndoesNoDecision(t *testing.T) {
+	fast, _ := OpenVerified(memory{})
+	slow, _ := OpenVerified(memory{})
+	merge := func(into *Verified, raw []byte) {
+		t.Helper()
+		if _, err := into.Merge(raw); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_ = fast.Mark("bo", nil, time.UnixMilli(9_000))
+	old := fast.Encode()
+	merge(slow, old)
+	if verified, _ := slow.State("bo"); !verified {
+		t.Fatal("the mark has not arrived")
+	}
+	_ = slow.Unmark("bo", time.UnixMilli(1_000))
+	merge(slow, old)
+	merge(fast, slow.Encode())
+	for _, s := range []*Verified{fast, slow} {
+		if verified, changed := s.State("bo"); verified || changed {
+			t.Errorf("verified %v, changed %v; want neither", verified, changed)
+		}
 	}
 }

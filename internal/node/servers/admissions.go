@@ -25,7 +25,7 @@ const (
 	pollInterval = 20 * time.Millisecond
 )
 
-var valueAdmissions = storekey.NewProfile("server admissions", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueAdmissions = storekey.NewProfile("server admissions", storekey.OfDevice, storekey.KeptOnRestore)
 
 // Keeper gives Admissions access to the server's chats.
 type Keeper interface {

@@ -14,7 +14,7 @@ import (
 // foundTimeout is how long founding a chat waits for its server. The request goes on after that.
 const foundTimeout = 8 * time.Second
 
-var valueAnswers = storekey.NewProfile("home servers", storekey.InExport, storekey.KeptOnRestore)
+var valueAnswers = storekey.NewProfile("home servers", storekey.Setting, storekey.KeptOnRestore)
 
 var errNoHome = demes.Problem(demes.CodeBadInput, "None of your chats has a server that takes further chats", "Ask whoever runs your server for a setup link.")
 

@@ -29,7 +29,7 @@ const (
 )
 
 var (
-	valueRequests = storekey.NewProfile("server requests", storekey.NotInBackup, storekey.KeptOnRestore)
+	valueRequests = storekey.NewProfile("server requests", storekey.OfDevice, storekey.KeptOnRestore)
 	retryBackoff  = timing.Backoff[time.Duration]{Min: 2 * time.Second, Max: time.Minute}
 )
 

@@ -20,7 +20,7 @@ type claims struct {
 }
 
 // valueClaims holds the claims as JSON, so that an old chat is closed before its successor has started.
-var valueClaims = storekey.NewProfile("replaced chats", storekey.NotInBackup, storekey.DeletedOnRestore)
+var valueClaims = storekey.NewProfile("replaced chats", storekey.OfDevice, storekey.DeletedOnRestore)
 
 // load reads the claims of the last run. Without them, each chat makes its own when it starts.
 func (cs *claims) load(cfg *Config) {

@@ -10,7 +10,7 @@ import (
 )
 
 // valueEpochCode holds the hash of an epoch's authenticator, and then its code.
-var valueEpochCode = storekey.NewPerChat("epoch code ", storekey.NotInBackup)
+var valueEpochCode = storekey.NewPerChat("epoch code ", storekey.OfDevice)
 
 // epochCode caches the code of one MLS epoch, which takes milliseconds to compute.
 type epochCode struct {

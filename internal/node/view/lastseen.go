@@ -13,7 +13,7 @@ import (
 )
 
 // valueSeen names the profile value that holds the times when other devices were last online.
-var valueSeen = storekey.NewProfile("last seen", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueSeen = storekey.NewProfile("last seen", storekey.OfDevice, storekey.KeptOnRestore)
 
 const (
 	// seenSaveInterval is how often the times are persisted, in milliseconds, which bounds what a crash loses.

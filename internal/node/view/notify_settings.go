@@ -10,7 +10,7 @@ import (
 )
 
 // valueNotifying names the profile value that holds the notification settings.
-var valueNotifying = storekey.NewProfile("notifications", storekey.InExport|storekey.InBackup, storekey.KeptOnRestore)
+var valueNotifying = storekey.NewProfile("notifications", storekey.Setting, storekey.KeptOnRestore)
 
 // notifyConfig holds this device's notification settings. It is safe for concurrent use.
 type notifyConfig struct {

@@ -16,7 +16,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature/preferences"
-	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/node/profile"
 )
 
 const eventPrefs = "desk"
@@ -35,9 +35,6 @@ type chatPrefs struct {
 	published []byte // the JSON last published to the UI; nil before the first view
 }
 
-// PrefsValue holds a chat's preferences. A backup leaves out the stars of messages that it lacks.
-var PrefsValue = storekey.NewPerChat("desk ", storekey.InBackup)
-
 // openPrefs loads a chat's preferences. On failure, loading is retried whenever the chat's UI state is rebuilt,
 // and the UI shows the error.
 func openPrefs(cfg *Config, id demes.ChatID) chatPrefs {
@@ -51,7 +48,7 @@ func (d *chatPrefs) load() error {
 	if d.loaded {
 		return nil
 	}
-	err := readValue(d.cfg.Store, d.cfg.Log, PrefsValue.Of(d.id), &d.stored)
+	err := readValue(d.cfg.Store, d.cfg.Log, profile.PreferencesValue.Of(d.id), &d.stored)
 	d.loaded = err == nil
 	d.setCached(d.stored.Stamped(preferences.StampOf(d.cfg.Me.Device, 0)))
 	return err
@@ -73,7 +70,7 @@ func (d *chatPrefs) save(next preferences.Preferences) error {
 	if err != nil {
 		return fmt.Errorf("encode desk: %w", err)
 	}
-	if err := d.cfg.Store.SetValue(PrefsValue.Of(d.id), raw); err != nil {
+	if err := d.cfg.Store.SetValue(profile.PreferencesValue.Of(d.id), raw); err != nil {
 		return err
 	}
 	d.setCached(next)
@@ -213,25 +210,14 @@ func (f *Feed) replacePrefs(c *chat.Chat, next preferences.Preferences) error {
 	return nil
 }
 
-// PrefsVersion returns the version of the chat's preferences and whether they contain a draft. known is false if
-// they could not be loaded.
-func (f *Feed) PrefsVersion() (v preferences.Version, drafting, known bool) {
-	return f.prefs.version, f.prefs.stored.Draft != "", f.prefs.loaded
+// PrefsVersion returns the version of the chat's preferences. known is false if they could not be loaded.
+func (f *Feed) PrefsVersion() (v preferences.Version, known bool) {
+	return f.prefs.version, f.prefs.loaded
 }
 
-// EncodePrefs returns the chat's preferences as JSON, for MergePrefs on another of the user's devices.
-func (f *Feed) EncodePrefs() []byte {
-	raw, _ := json.Marshal(f.prefs.stored) // cannot fail: the value was stored or loaded as JSON
-	return raw
-}
-
-// MergePrefs merges JSON-encoded chat preferences from another of the user's devices into the local ones; the
-// later change wins.
-func (f *Feed) MergePrefs(c *chat.Chat, raw []byte) error {
-	theirs, err := preferences.Read(raw)
-	if err != nil {
-		return fmt.Errorf("read the desk of another device: %w", err)
-	}
+// MergePrefs merges the chat's preferences from another of the user's devices into the local ones; the later change
+// wins.
+func (f *Feed) MergePrefs(c *chat.Chat, theirs preferences.Preferences) error {
 	if err := f.prefs.load(); err != nil {
 		return err
 	}

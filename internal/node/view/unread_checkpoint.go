@@ -14,7 +14,7 @@ import (
 const checkpointInterval = 512
 
 // unreadValue holds a chat's unreadCheckpoint.
-var unreadValue = storekey.NewPerChat("unread ", storekey.NotInBackup)
+var unreadValue = storekey.NewPerChat("unread ", storekey.OfDevice)
 
 // unreadCheckpoint is the persisted result of a scan for unread messages, so that a start need not repeat it. It is
 // only a cache.

@@ -18,7 +18,7 @@ import (
 
 // valueNodes is the profile key under which the known DHT nodes are stored. The value is nodesVersion, an
 // eight-byte hash of the bootstrap nodes, and the output of dht.Client.MarshalNodes.
-var valueNodes = storekey.NewProfile("dht nodes", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueNodes = storekey.NewProfile("dht nodes", storekey.OfDevice, storekey.KeptOnRestore)
 
 const (
 	nodesVersion = 1

@@ -9,7 +9,7 @@ import (
 )
 
 // Key holds a demes.NetworkChange as JSON. A restore merges the two choices with Stricter.
-var Key = storekey.NewProfile("network settings", storekey.InExport, storekey.KeptOnRestore)
+var Key = storekey.NewProfile("network settings", storekey.Setting, storekey.KeptOnRestore)
 
 // Stricter merges two JSON-encoded network settings, enabling the DHT and port mapping only if both allow
 // them. Unparsable input allows neither.

@@ -23,7 +23,7 @@ import (
 )
 
 // valueLinks is the profile key under which the latest invite links are stored as JSON, at most maxInviteLinks.
-var valueLinks = storekey.NewProfile("invite addresses", storekey.NotInBackup, storekey.KeptOnRestore)
+var valueLinks = storekey.NewProfile("invite addresses", storekey.OfDevice, storekey.KeptOnRestore)
 
 const (
 	// joinSearchDelay is how long a join tries its known addresses before the DHT is used.

@@ -37,10 +37,6 @@ const REMINDERS: Reminder[] = [
     id: 'words', label: 'Your 24 words', title: 'Write down your 24 words.', text: 'Only they bring back your account. For messages and files, set up a backup beside them.', action: 'Show words', group: 'recovery',
     isDue: (account, _, used) => used && account.has_words && !account.words_saved,
   },
-  {
-    id: 'server file', label: 'Your chats on a new phone', title: 'Should your 24 words bring back your chats too?', text: 'Otherwise you need an invite link from someone after losing this device.', action: 'Show how', group: 'recovery',
-    isDue: ({ has_words, words_saved, server_file: file }) => has_words && words_saved && file !== undefined && file.use === undefined,
-  },
 ]
 
 /** Returns what the user should do for their account and has not put off, and a way to put it off. */

@@ -1,4 +1,4 @@
-/** Asks whether the servers of the user's chats store the account file, and shows what they have. */
+/** Shows which servers have the account file, and lets the user withdraw it. */
 import type { Account } from '../api/types'
 import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
@@ -32,7 +32,6 @@ export function ServerFilePart({ account, onChanged }: { account: Account; onCha
       <ProblemText problem={problem} />
       <div className="account-buttons">
         {file.use !== true && <Button look="primary" disabled={busy} onClick={() => choose(true)}>{t('Store the list')}</Button>}
-        {file.use === undefined && <Button look="quiet" disabled={busy} onClick={() => choose(false)}>{t('No, thanks')}</Button>}
         {file.use === true && <Button disabled={busy} onClick={() => choose(false)}>{t('Withdraw the list')}</Button>}
       </div>
     </section>

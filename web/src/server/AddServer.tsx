@@ -7,7 +7,7 @@ import { Field } from '../ui/Field'
 import { ProblemText } from '../ui/ProblemText'
 import { t, tRich } from '../words/words'
 import { useHomeServer } from './HomeServer'
-import { hostOf, serverTrust } from './trust'
+import { hostOf, keepsList, serverTrust } from './trust'
 
 const focus = (element: HTMLElement | null) => element?.focus()
 
@@ -15,7 +15,7 @@ function Confirmation({ server, takesFocus, busy, onAgree }: { server: Server; t
   return (
     <div className="server-choice server-words" tabIndex={-1} ref={takesFocus ? focus : undefined}>
       <strong>{tRich('Use {host} as this chat’s server?', { host: <bdi>{hostOf(server)}</bdi> })}</strong>
-      <p className="hint">{serverTrust(server)}</p>
+      <p className="hint">{serverTrust(server)} {keepsList()}</p>
       <Button look="primary" aria-disabled={busy} onClick={onAgree}>{t('Use this server')}</Button>
     </div>
   )

@@ -6,7 +6,7 @@ import { homeQuestion, loadHomeServer, skipsHomeServer } from '../state/homeServ
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { t, tRich } from '../words/words'
-import { homeServerTrust, hostOf } from './trust'
+import { homeServerTrust, hostOf, keepsList } from './trust'
 
 export function HomeServerQuestion() {
   const question = homeQuestion.useValue()
@@ -17,7 +17,7 @@ export function HomeServerQuestion() {
       open title={t('Use {host} for the chats you start?', { host: hostOf(server) })} onClose={() => answer('cancel')}
       description={t('They then have large files and notifications, and show who is online.')}
     >
-      <p className="hint">{homeServerTrust(server)}</p>
+      <p className="hint">{homeServerTrust(server)} {keepsList()}</p>
       <p className="hint">{t('Without it, a chat with people from “{title}” still uses that chat’s mailbox for texts and small files.', { title: server.title })}</p>
       <div className="dialog-actions">
         <Button onClick={() => answer('not now')}>{t('Not for this chat')}</Button>

@@ -5,7 +5,7 @@ import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { ProblemText } from '../ui/ProblemText'
 import { t, tRich } from '../words/words'
-import { hostOf, serverTrust } from './trust'
+import { hostOf, keepsList, serverTrust } from './trust'
 import { useAnswer } from './useAnswer'
 
 /** The one question to an admin whose chat has been offered a server. */
@@ -18,7 +18,7 @@ export function ServerQuestion({ chat, server }: { chat: Chat; server: Server })
       <div className="mailbox-question server-words">
         <strong id={id}>{tRich('Use {host} as this chat’s server?', { host: <bdi>{hostOf(server)}</bdi> })}</strong>
         <p>{t('Messages then wait there for members who are offline. It replaces any public servers in this chat. Your setting for public servers stays as it is.')}</p>
-        <p id={`${id}-trust`}>{serverTrust(server)}</p>
+        <p id={`${id}-trust`}>{serverTrust(server)} {keepsList()}</p>
         <div className="banner-actions">
           <Button look="primary" aria-disabled={busy} aria-describedby={`${id}-trust`} onClick={() => answer('on')}>{t('Use this server')}</Button>
           <Button aria-disabled={busy} onClick={() => answer('dismiss')}>{t('Not now')}</Button>

@@ -11,6 +11,9 @@ export function serverTrust(server: Server): string {
     : t('It sees who writes when, and has no key that opens messages.')
 }
 
+/** Ends each question about a server. */
+export const keepsList = () => t('It also keeps your list of chats, locked with your 24 words, until you withdraw that in the settings.')
+
 export const homeServerTrust = (server: Server) =>
   `${t('It sees who is in each chat, who writes when, and the size of files.')} ${server.serves_app ? serverTrust(server) : t('It has no key that opens messages.')}`
 

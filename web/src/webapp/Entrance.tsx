@@ -1,5 +1,6 @@
 /** The screens on which a visitor says what they have come for, and who they are. */
 import { type FormEvent, useState } from 'react'
+import { keepsList } from '../server/trust'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { t } from '../words/words'
@@ -89,6 +90,7 @@ export function NameForm({ starts, byServer = false, onSubmit }: { starts: boole
               ? t('Messages travel, encrypted, through this chat’s own server, which sees your IP address, and when and how much is sent.')
               : t('Messages travel, encrypted, through public servers run by others, which see your IP address, and when and how much is sent.')}
           </p>
+          {byServer && <p className="hint">{keepsList()}</p>}
           {starts && !byServer && <p className="hint">{t('If you have a server of your own, open its setup link instead.')}</p>}
           <p className="hint">{t('In a browser, DeMes comes from a website. Whoever controls that site could read this chat.')}</p>
           {mayBeEvicted.useValue() && <p className="hint"><strong>{t('This browser may delete your chats. A private window always does.')}</strong></p>}

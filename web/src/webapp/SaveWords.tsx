@@ -1,5 +1,4 @@
 import { type ReactNode, useState } from 'react'
-import { ServerFilePart } from '../account/ServerFilePart'
 import { useAccount } from '../account/useAccount'
 import { WordsPart } from '../account/WordsPart'
 import { useStore } from '../state/context'
@@ -35,7 +34,6 @@ export function SaveWords({ minMessages = 1, children }: { minMessages?: number;
       </div>
       <Dialog open={open} onClose={() => setOpen(false)} title={t('Backup')}>
         <WordsPart account={state.account} lock={state.lock} onDone={answer} />
-        <ServerFilePart account={state.account} onChanged={state.refresh} />
       </Dialog>
     </aside>
   )

@@ -78,7 +78,7 @@ test('a member moves to a new phone, and later comes back by that phone’s word
   await ana.context().grantPermissions(['clipboard-read', 'clipboard-write'])
   await button(ana, 'All chats').click()
   await openSettings(ana, 'Backup and recovery')
-  await button(ana, 'Store the list').waitFor()
+  await button(ana, 'Withdraw the list').waitFor()
   await button(ana, 'All settings').click()
   await ana.getByText('Devices', { exact: true }).click()
   await button(ana, 'Move to a new phone').click()
@@ -110,7 +110,6 @@ test('a member moves to a new phone, and later comes back by that phone’s word
 
   step('move: the new phone’s words restore her')
   const words = await readWords(fresh)
-  await button(fresh, 'Store the list').click()
   await fresh.getByText(/has your list of chats/u).waitFor()
   await fresh.context().close()
   const third = await newVisitor(browser, 'Ana’s third phone', watch, PHONE)
@@ -121,9 +120,13 @@ test('a member moves to a new phone, and later comes back by that phone’s word
 
 test('the founder comes back by her words alone', { tag: '@chromium' }, async ({ browser, nodes, step, watch }) => {
   const { origin, ana, ben, fresh } = await startFamily({ browser, nodes, watch })
-  step('words: Ana is asked with her words, and until she agrees they find nothing')
+  step('words: the server has Ana’s list unasked, and while she withdraws it her words find nothing')
   const words = await readWords(ana)
-  await look(ana, 'words asked')
+  await ana.getByText(/has your list of chats/u).waitFor()
+  await look(ana, 'words stored')
+  await button(ana, 'Withdraw the list').click()
+  await button(ana, 'Store the list').waitFor()
+  await expect(ana.getByRole('region', { name: 'Your chats on a new phone' }).getByRole('status')).toBeEmpty()
   await typeWords(fresh, origin, words)
   await fresh.getByText('The server has no list of chats for these words').waitFor()
   await look(fresh, 'words unknown')
