@@ -34,7 +34,8 @@ func TestEachTableHasAnOwner(t *testing.T) {
 	slices.Sort(tables)
 	declared := slices.AppendSeq([]string{"profile", "value"}, maps.Keys(storekey.Tables)) // the keys cover these two
 	slices.Sort(declared)
-	if tables = slices.Compact(tables); !slices.Equal(tables, declared) {
+	tables = slices.Compact(tables)
+	if !slices.Equal(tables, declared) {
 		t.Errorf("the store has the tables\n%v, and storekey.Tables has\n%v", tables, declared)
 	}
 }
