@@ -4876,7 +4876,7 @@ export interface components {
         };
         ServerFile: {
             servers: components["schemas"]["ServerFileState"][];
-            /** @description The user's answer on this device. Missing if there is none. */
+            /** @description False once the user has withdrawn the file. */
             use?: boolean;
         };
         ServerFileInputBody: {
