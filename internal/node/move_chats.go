@@ -111,6 +111,7 @@ func (n movingChats) Write(ctx context.Context, id demes.ChatID, fetch *wire.Mov
 func (n movingChats) manifest(ctx context.Context, id demes.ChatID) (*wire.MoveManifest, error) {
 	manifest, err := readChat(ctx, n.chats, id, func(_ *runner, c *chat.Chat) (*wire.MoveManifest, error) {
 		m := &wire.MoveManifest{ClearedIndex: c.Contents().ClearedIndex(), ClearedPosition: c.Contents().ClearedPosition()}
+		m.Marks, m.Line = c.Receipts().Known(), c.Facts().State().Head.Line
 		for _, e := range c.Facts().Pending().InOrder() {
 			addIfDeleted(m, e)
 		}
@@ -209,6 +210,15 @@ func (n movingChats) AddImport(ctx context.Context, id demes.ChatID, file demes.
 	}
 	n.hub.Publish(demes.LiveEvent{Type: eventReset})
 	return nil
+}
+
+func (n movingChats) InheritReceipts(ctx context.Context, id demes.ChatID, manifest *wire.MoveManifest) error {
+	return n.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		if c.Facts().State().Head.Line == manifest.GetLine() {
+			c.At(now).Reads().Inherit(manifest.GetMarks())
+		}
+		return nil
+	})
 }
 
 func (n movingChats) InheritHolders(id demes.ChatID, known *wire.FilesKnown) {

@@ -1598,6 +1598,8 @@ type MoveManifest struct {
 	DroppedImports  [][]byte               `protobuf:"bytes,6,rep,name=dropped_imports,json=droppedImports,proto3" json:"dropped_imports,omitempty"` // that it has had, and deleted
 	Values          []*MoveManifest_Value  `protobuf:"bytes,7,rep,name=values,proto3" json:"values,omitempty"`                                       // that a backup has beside the chat's own, such as the data of mini apps
 	Holders         *FilesKnown            `protobuf:"bytes,8,opt,name=holders,proto3" json:"holders,omitempty"`                                     // no part of the version
+	Marks           *KnownMarks            `protobuf:"bytes,9,opt,name=marks,proto3" json:"marks,omitempty"`                                         // likewise. They retire nothing: no frame has the receipts of a former member
+	Line            uint64                 `protobuf:"varint,10,opt,name=line,proto3" json:"line,omitempty"`                                         // of the marks
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -1686,6 +1688,20 @@ func (x *MoveManifest) GetHolders() *FilesKnown {
 		return x.Holders
 	}
 	return nil
+}
+
+func (x *MoveManifest) GetMarks() *KnownMarks {
+	if x != nil {
+		return x.Marks
+	}
+	return nil
+}
+
+func (x *MoveManifest) GetLine() uint64 {
+	if x != nil {
+		return x.Line
+	}
+	return 0
 }
 
 // DeviceName is what a person calls a device of their own.
@@ -17020,7 +17036,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tMoveFetch\x12\x12\n" +
 	"\x04copy\x18\x01 \x01(\bR\x04copy\x12\x16\n" +
 	"\x06import\x18\x02 \x01(\fR\x06import\x12\x14\n" +
-	"\x05value\x18\x03 \x01(\tR\x05value\"\xfc\x02\n" +
+	"\x05value\x18\x03 \x01(\tR\x05value\"\xbc\x03\n" +
 	"\fMoveManifest\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\fR\x05files\x12\x18\n" +
 	"\aimports\x18\x02 \x03(\fR\aimports\x12#\n" +
@@ -17029,7 +17045,10 @@ const file_demes_proto_rawDesc = "" +
 	"\adeleted\x18\x05 \x03(\v2\x12.demes.v1.EventRefR\adeleted\x12'\n" +
 	"\x0fdropped_imports\x18\x06 \x03(\fR\x0edroppedImports\x124\n" +
 	"\x06values\x18\a \x03(\v2\x1c.demes.v1.MoveManifest.ValueR\x06values\x12.\n" +
-	"\aholders\x18\b \x01(\v2\x14.demes.v1.FilesKnownR\aholders\x1a/\n" +
+	"\aholders\x18\b \x01(\v2\x14.demes.v1.FilesKnownR\aholders\x12*\n" +
+	"\x05marks\x18\t \x01(\v2\x14.demes.v1.KnownMarksR\x05marks\x12\x12\n" +
+	"\x04line\x18\n" +
+	" \x01(\x04R\x04line\x1a/\n" +
 	"\x05Value\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\"_\n" +
@@ -18590,285 +18609,286 @@ var file_demes_proto_depIdxs = []int32{
 	75,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
 	212, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
 	205, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
-	18,  // 16: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	30,  // 17: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	31,  // 18: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	32,  // 19: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
-	0,   // 20: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
-	33,  // 21: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	18,  // 22: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	37,  // 23: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	46,  // 24: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	54,  // 25: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	54,  // 26: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	40,  // 27: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	45,  // 28: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	48,  // 29: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	46,  // 30: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	18,  // 31: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	18,  // 32: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	75,  // 33: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	71,  // 34: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	70,  // 35: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	60,  // 36: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	70,  // 37: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	59,  // 38: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	64,  // 39: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	63,  // 40: demes.v1.Activity.app:type_name -> demes.v1.App
-	61,  // 41: demes.v1.Activity.call:type_name -> demes.v1.Call
-	1,   // 42: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	18,  // 43: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	69,  // 44: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	66,  // 45: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	67,  // 46: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	62,  // 47: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	68,  // 48: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	66,  // 49: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	75,  // 50: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	65,  // 51: demes.v1.Amend.action:type_name -> demes.v1.Action
-	72,  // 52: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	74,  // 53: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	157, // 54: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	73,  // 55: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
-	18,  // 56: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	14,  // 57: demes.v1.Entry.event:type_name -> demes.v1.Event
-	28,  // 58: demes.v1.Entry.record:type_name -> demes.v1.Record
-	17,  // 59: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	34,  // 60: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	78,  // 61: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	83,  // 62: demes.v1.State.members:type_name -> demes.v1.MemberState
-	85,  // 63: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	86,  // 64: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	33,  // 65: demes.v1.State.plan:type_name -> demes.v1.Rank
-	51,  // 66: demes.v1.State.settings:type_name -> demes.v1.Settings
-	82,  // 67: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	84,  // 68: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	42,  // 69: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
-	18,  // 70: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	82,  // 71: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	18,  // 72: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	18,  // 73: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	17,  // 74: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	81,  // 75: demes.v1.Base.state:type_name -> demes.v1.State
-	80,  // 76: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	14,  // 77: demes.v1.Base.found:type_name -> demes.v1.Event
-	91,  // 78: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	181, // 79: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	45,  // 80: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	91,  // 81: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	157, // 82: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	14,  // 83: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
-	14,  // 84: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	121, // 85: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	122, // 86: demes.v1.Frame.events:type_name -> demes.v1.Events
-	127, // 87: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	130, // 88: demes.v1.Frame.have:type_name -> demes.v1.Have
-	136, // 89: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	137, // 90: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	80,  // 91: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	113, // 92: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	138, // 93: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	140, // 94: demes.v1.Frame.status:type_name -> demes.v1.Status
-	150, // 95: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	151, // 96: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	156, // 97: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	153, // 98: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	148, // 99: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	123, // 100: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	114, // 101: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	115, // 102: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	116, // 103: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	117, // 104: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	118, // 105: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	119, // 106: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	110, // 107: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	109, // 108: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	106, // 109: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	107, // 110: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	155, // 111: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	131, // 112: demes.v1.Frame.power:type_name -> demes.v1.Power
-	132, // 113: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	101, // 114: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	157, // 115: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	207, // 116: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	188, // 117: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	170, // 118: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	186, // 119: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	93,  // 120: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	168, // 121: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	169, // 122: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	143, // 123: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	144, // 124: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	154, // 125: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 126: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 127: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	103, // 128: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	95,  // 129: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
-	94,  // 130: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	75,  // 131: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 132: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	213, // 133: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
-	16,  // 134: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	95,  // 135: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	96,  // 136: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	16,  // 137: demes.v1.PushNote.read:type_name -> demes.v1.Mark
-	214, // 138: demes.v1.PushNote.mute:type_name -> demes.v1.PushNote.Mute
-	75,  // 139: demes.v1.PushNote.deleted:type_name -> demes.v1.EventRef
-	207, // 140: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	187, // 141: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 142: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	75,  // 143: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 144: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 145: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	102, // 146: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 147: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 148: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	108, // 149: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 150: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	179, // 151: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	110, // 152: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 153: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	110, // 154: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 155: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 156: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	75,  // 157: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	120, // 158: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	46,  // 159: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	151, // 160: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	14,  // 161: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 162: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	124, // 163: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	149, // 164: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	125, // 165: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	149, // 166: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	125, // 167: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	129, // 168: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 169: demes.v1.Settled.head:type_name -> demes.v1.Head
-	110, // 170: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	128, // 171: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	81,  // 172: demes.v1.Origin.state:type_name -> demes.v1.State
-	14,  // 173: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	28,  // 174: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 175: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 176: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 177: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 178: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	133, // 179: demes.v1.Have.version:type_name -> demes.v1.Version
-	46,  // 180: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	131, // 181: demes.v1.Have.power:type_name -> demes.v1.Power
-	135, // 182: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	133, // 183: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	139, // 184: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	145, // 185: demes.v1.Status.held:type_name -> demes.v1.Held
-	139, // 186: demes.v1.Status.reports:type_name -> demes.v1.Report
-	110, // 187: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	141, // 188: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	142, // 189: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 190: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	149, // 191: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	145, // 192: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	147, // 193: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	149, // 194: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 195: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 196: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	149, // 197: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	149, // 198: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 199: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	75,  // 200: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	75,  // 201: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	130, // 202: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 203: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	127, // 204: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	173, // 205: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	175, // 206: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	179, // 207: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	165, // 208: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	164, // 209: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	92,  // 210: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	149, // 211: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 212: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	160, // 213: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	161, // 214: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	112, // 215: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	125, // 216: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 217: demes.v1.Slip.head:type_name -> demes.v1.Head
-	175, // 218: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	157, // 219: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	162, // 220: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 221: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	175, // 222: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	46,  // 223: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	80,  // 224: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	166, // 225: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	127, // 226: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 227: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	92,  // 228: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	207, // 229: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	215, // 230: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
-	172, // 231: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	75,  // 232: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	174, // 233: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	106, // 234: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	174, // 235: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	174, // 236: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	129, // 237: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	120, // 238: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	107, // 239: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	90,  // 240: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	128, // 241: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	178, // 242: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 243: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	54,  // 244: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	183, // 245: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	207, // 246: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	186, // 247: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	186, // 248: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	180, // 249: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 250: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	98,  // 251: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	99,  // 252: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 253: demes.v1.Card.head:type_name -> demes.v1.Head
-	181, // 254: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	46,  // 255: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 256: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	89,  // 257: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	187, // 258: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	185, // 259: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	180, // 260: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 261: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 262: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	93,  // 263: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 264: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 265: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	187, // 266: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 267: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 268: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	195, // 269: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	203, // 270: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	196, // 271: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	199, // 272: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	191, // 273: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	191, // 274: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	25,  // 275: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
-	192, // 276: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 277: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 278: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 279: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 280: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	75,  // 281: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	202, // 282: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 283: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	201, // 284: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	204, // 285: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	206, // 286: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	187, // 287: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	187, // 288: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	23,  // 289: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
-	290, // [290:290] is the sub-list for method output_type
-	290, // [290:290] is the sub-list for method input_type
-	290, // [290:290] is the sub-list for extension type_name
-	290, // [290:290] is the sub-list for extension extendee
-	0,   // [0:290] is the sub-list for field type_name
+	146, // 16: demes.v1.MoveManifest.marks:type_name -> demes.v1.KnownMarks
+	18,  // 17: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	30,  // 18: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	31,  // 19: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	32,  // 20: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	0,   // 21: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
+	33,  // 22: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	18,  // 23: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	37,  // 24: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	46,  // 25: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	54,  // 26: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	54,  // 27: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	40,  // 28: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	45,  // 29: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	48,  // 30: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	46,  // 31: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	18,  // 32: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	18,  // 33: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	75,  // 34: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	71,  // 35: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	70,  // 36: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	60,  // 37: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	70,  // 38: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	59,  // 39: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	64,  // 40: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	63,  // 41: demes.v1.Activity.app:type_name -> demes.v1.App
+	61,  // 42: demes.v1.Activity.call:type_name -> demes.v1.Call
+	1,   // 43: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
+	18,  // 44: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	69,  // 45: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	66,  // 46: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	67,  // 47: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	62,  // 48: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	68,  // 49: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	66,  // 50: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	75,  // 51: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	65,  // 52: demes.v1.Amend.action:type_name -> demes.v1.Action
+	72,  // 53: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	74,  // 54: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	157, // 55: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	73,  // 56: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	18,  // 57: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	14,  // 58: demes.v1.Entry.event:type_name -> demes.v1.Event
+	28,  // 59: demes.v1.Entry.record:type_name -> demes.v1.Record
+	17,  // 60: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	34,  // 61: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	78,  // 62: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	83,  // 63: demes.v1.State.members:type_name -> demes.v1.MemberState
+	85,  // 64: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	86,  // 65: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	33,  // 66: demes.v1.State.plan:type_name -> demes.v1.Rank
+	51,  // 67: demes.v1.State.settings:type_name -> demes.v1.Settings
+	82,  // 68: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	84,  // 69: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	42,  // 70: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
+	18,  // 71: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	82,  // 72: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	18,  // 73: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	18,  // 74: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	17,  // 75: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	81,  // 76: demes.v1.Base.state:type_name -> demes.v1.State
+	80,  // 77: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	14,  // 78: demes.v1.Base.found:type_name -> demes.v1.Event
+	91,  // 79: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	181, // 80: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	45,  // 81: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	91,  // 82: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	157, // 83: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	14,  // 84: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
+	14,  // 85: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	121, // 86: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	122, // 87: demes.v1.Frame.events:type_name -> demes.v1.Events
+	127, // 88: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	130, // 89: demes.v1.Frame.have:type_name -> demes.v1.Have
+	136, // 90: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	137, // 91: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	80,  // 92: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	113, // 93: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	138, // 94: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	140, // 95: demes.v1.Frame.status:type_name -> demes.v1.Status
+	150, // 96: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	151, // 97: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	156, // 98: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	153, // 99: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	148, // 100: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	123, // 101: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	114, // 102: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	115, // 103: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	116, // 104: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	117, // 105: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	118, // 106: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	119, // 107: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	110, // 108: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	109, // 109: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	106, // 110: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	107, // 111: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	155, // 112: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	131, // 113: demes.v1.Frame.power:type_name -> demes.v1.Power
+	132, // 114: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	101, // 115: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	157, // 116: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	207, // 117: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	188, // 118: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	170, // 119: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	186, // 120: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	93,  // 121: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	168, // 122: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	169, // 123: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	143, // 124: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	144, // 125: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	154, // 126: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 127: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 128: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	103, // 129: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	95,  // 130: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	94,  // 131: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	75,  // 132: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 133: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	213, // 134: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	16,  // 135: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	95,  // 136: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	96,  // 137: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	16,  // 138: demes.v1.PushNote.read:type_name -> demes.v1.Mark
+	214, // 139: demes.v1.PushNote.mute:type_name -> demes.v1.PushNote.Mute
+	75,  // 140: demes.v1.PushNote.deleted:type_name -> demes.v1.EventRef
+	207, // 141: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	187, // 142: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 143: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	75,  // 144: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 145: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 146: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	102, // 147: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 148: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 149: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	108, // 150: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 151: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	179, // 152: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	110, // 153: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 154: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	110, // 155: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 156: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 157: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	75,  // 158: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	120, // 159: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	46,  // 160: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	151, // 161: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 162: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 163: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	124, // 164: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	149, // 165: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	125, // 166: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	149, // 167: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	125, // 168: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	129, // 169: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 170: demes.v1.Settled.head:type_name -> demes.v1.Head
+	110, // 171: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	128, // 172: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	81,  // 173: demes.v1.Origin.state:type_name -> demes.v1.State
+	14,  // 174: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	28,  // 175: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 176: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 177: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 178: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 179: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	133, // 180: demes.v1.Have.version:type_name -> demes.v1.Version
+	46,  // 181: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	131, // 182: demes.v1.Have.power:type_name -> demes.v1.Power
+	135, // 183: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	133, // 184: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	139, // 185: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	145, // 186: demes.v1.Status.held:type_name -> demes.v1.Held
+	139, // 187: demes.v1.Status.reports:type_name -> demes.v1.Report
+	110, // 188: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	141, // 189: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	142, // 190: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 191: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	149, // 192: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	145, // 193: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	147, // 194: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	149, // 195: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 196: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 197: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	149, // 198: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	149, // 199: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 200: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	75,  // 201: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	75,  // 202: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	130, // 203: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 204: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	127, // 205: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	173, // 206: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	175, // 207: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	179, // 208: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	165, // 209: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	164, // 210: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	92,  // 211: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	149, // 212: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 213: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	160, // 214: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	161, // 215: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	112, // 216: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	125, // 217: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 218: demes.v1.Slip.head:type_name -> demes.v1.Head
+	175, // 219: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	157, // 220: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	162, // 221: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 222: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	175, // 223: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	46,  // 224: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	80,  // 225: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	166, // 226: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	127, // 227: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 228: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	92,  // 229: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	207, // 230: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	215, // 231: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
+	172, // 232: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	75,  // 233: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	174, // 234: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	106, // 235: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	174, // 236: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	174, // 237: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	129, // 238: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	120, // 239: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	107, // 240: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	90,  // 241: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	128, // 242: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	178, // 243: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 244: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	54,  // 245: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	183, // 246: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	207, // 247: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	186, // 248: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	186, // 249: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	180, // 250: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 251: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	98,  // 252: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	99,  // 253: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 254: demes.v1.Card.head:type_name -> demes.v1.Head
+	181, // 255: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	46,  // 256: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 257: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	89,  // 258: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	187, // 259: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	185, // 260: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	180, // 261: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 262: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 263: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	93,  // 264: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 265: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 266: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	187, // 267: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 268: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 269: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	195, // 270: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	203, // 271: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	196, // 272: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	199, // 273: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	191, // 274: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	191, // 275: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	25,  // 276: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
+	192, // 277: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 278: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 279: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 280: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 281: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	75,  // 282: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	202, // 283: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 284: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	201, // 285: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	204, // 286: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	206, // 287: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	187, // 288: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	187, // 289: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	23,  // 290: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
+	291, // [291:291] is the sub-list for method output_type
+	291, // [291:291] is the sub-list for method input_type
+	291, // [291:291] is the sub-list for extension type_name
+	291, // [291:291] is the sub-list for extension extendee
+	0,   // [0:291] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }

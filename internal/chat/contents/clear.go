@@ -74,6 +74,9 @@ func (c *Contents) DeleteHere(id demes.EventID) error {
 	}
 	c.localErasures++
 	c.deleteLocally(e)
+	if isTombstone(e.Plain, expired) { // a move repeats a deletion that came before the expiry
+		c.eraseEvent(e, dropped)
+	}
 	c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	return nil
 }

@@ -208,15 +208,46 @@ func (rs *Reads) SaveMarks() {
 	if rs.SaveMarksAt() == 0 {
 		return
 	}
-	r, all := &rs.marks, &wire.KnownMarks{People: rs.encodeDelivered()}
+	r := &rs.marks
 	maps.DeleteFunc(r.held, func(d demes.DeviceID, _ uint64) bool { return !rs.facts.state.Includes(d) })
-	for _, d := range slices.Concat(demes.SortedDevices(rs.facts.state.Members), demes.SortedDevices(rs.facts.state.Gone), demes.SortedDevices(rs.facts.state.Keepers)) {
-		if held, read, unseen := r.held[d], rs.ReadBy(d), r.unseen[rs.roster.PersonOf(d)]; held != 0 || read != 0 || unseen != 0 {
-			all.Devices = append(all.Devices, &wire.Held{Device: d[:], Held: held, Read: read, Unseen: unseen})
+	rs.out.Put(readsValue, wire.Marshal(rs.Known()))
+	r.changed, r.readMore = false, false
+}
+
+// Known returns the marks as they are persisted.
+func (rs *Reads) Known() *wire.KnownMarks {
+	r, state, all := &rs.marks, rs.facts.state, &wire.KnownMarks{People: rs.encodeDelivered()}
+	for _, d := range slices.Concat(demes.SortedDevices(state.Members), demes.SortedDevices(state.Gone), demes.SortedDevices(state.Keepers)) {
+		one := &wire.Held{Device: d[:], Read: rs.ReadBy(d), Unseen: r.unseen[rs.roster.PersonOf(d)]}
+		if state.Includes(d) {
+			one.Held = r.held[d]
+		}
+		if max(one.Held, one.Read, one.Unseen) != 0 {
+			all.Devices = append(all.Devices, one)
 		}
 	}
-	rs.out.Put(readsValue, wire.Marshal(all))
-	r.changed, r.readMore = false, false
+	return all
+}
+
+// Inherit adds what another device of the user knows of other people's receipts, on the same line. A former member
+// never reports them again.
+func (rs *Reads) Inherit(known *wire.KnownMarks) {
+	theirs, end := Reads{facts: rs.facts, roster: rs.roster, marks: newMarks()}, rs.facts.state.Position
+	theirs.restore(known)
+	user := rs.roster.PersonOf(rs.facts.self)
+	delete(theirs.marks.read, user)
+	delete(theirs.marks.delivered, user)
+	for person, read := range theirs.marks.read {
+		rs.marks.read[person] = max(rs.marks.read[person], min(read, end))
+	}
+	for person, set := range theirs.marks.delivered {
+		for _, part := range set.Within(1, end) {
+			rs.marks.delivered[person] = rs.marks.delivered[person].With(part)
+		}
+	}
+	rs.marks.changed = true
+	rs.SaveMarks()
+	rs.out.Notify(Notice{Kind: NoticeMembers})
 }
 
 // RestoreMarks loads the persisted delivery and read positions after a restart. The roster must be loaded first.
@@ -225,11 +256,15 @@ func (rs *Reads) RestoreMarks(values journal.Values) error {
 	if err := wire.Unmarshal(values[readsValue], all); err != nil {
 		return err
 	}
+	rs.restore(all)
+	return nil
+}
+
+func (rs *Reads) restore(all *wire.KnownMarks) {
 	for _, one := range all.GetDevices() {
 		d := wire.Device(one.GetDevice())
 		rs.marks.held[d], rs.marks.read[rs.roster.PersonOf(d)] = one.GetHeld(), one.GetRead()
 		rs.marks.unseen[rs.roster.PersonOf(d)] = one.GetUnseen()
 	}
 	rs.restoreDelivered(all)
-	return nil
 }

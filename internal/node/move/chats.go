@@ -69,6 +69,8 @@ type Chats interface {
 	SetValue(ctx context.Context, id demes.ChatID, name storekey.Profile, data []byte) error
 	// Erase repeats what the user has cleared and deleted on the old device.
 	Erase(ctx context.Context, id demes.ChatID, manifest *wire.MoveManifest) error
+	// InheritReceipts records who has got and read the messages.
+	InheritReceipts(ctx context.Context, id demes.ChatID, manifest *wire.MoveManifest) error
 	// InheritHolders records which members have the chat's files.
 	InheritHolders(id demes.ChatID, known *wire.FilesKnown)
 	// InheritFiles has the files fetched in the background, and returns how many are missing.

@@ -171,6 +171,11 @@ func (h *heir) apply(ctx context.Context, from demes.DeviceID, own Chat, m *mani
 	if err := h.cfg.Chats.Erase(ctx, own.Key, m.MoveManifest); err != nil {
 		return err
 	}
+	if !own.isClosed() { // a copy has them
+		if err := h.cfg.Chats.InheritReceipts(ctx, own.Key, m.MoveManifest); err != nil {
+			return err
+		}
+	}
 	h.cfg.Chats.InheritHolders(own.Key, m.GetHolders())
 	for _, file := range m.GetImports() {
 		if err := h.imports.fetch(ctx, from, own.Key, wire.HashOf(file)); err != nil {

@@ -88,7 +88,9 @@ func (f *Feed) addConsent(c *chat.Chat, v *demes.ChatView) {
 		account, _ := demes.ParseAccountID(v.Members[i].Account) // the chat wrote it
 		v.Members[i].Blocked = f.cfg.Consent.IsBlocked(account)
 	}
-	if v.Phase != demes.PhaseLive && v.Phase != demes.PhaseLobby {
+	isRestored := v.Problem != nil && v.Problem.Code == demes.CodeRestored
+	isIn := v.Phase == demes.PhaseLive || v.Phase == demes.PhaseLobby
+	if !isIn && !isRestored {
 		return
 	}
 	v.Blocked = c.Roster().IsBlocked()
