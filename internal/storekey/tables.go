@@ -8,7 +8,6 @@ var Tables = map[string]Owner{
 	"held":    OfChat,
 	"content": OfChat,
 	"past":    OfChat,
-	"extra":   OfChat,
 
 	// What one membership needs.
 	"outbox": OfDevice,
@@ -17,7 +16,6 @@ var Tables = map[string]Owner{
 	"spent":  OfDevice,
 
 	// Indexes, which each device derives.
-	"novelty":      OfDevice,
 	"reply":        OfDevice,
 	"fresh":        OfDevice,
 	"found":        OfDevice,
