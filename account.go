@@ -84,11 +84,20 @@ type MoveView struct {
 
 // MoveWait is a chat that has not moved yet.
 type MoveWait struct {
-	Chat   string        `json:"chat"`
-	Title  string        `json:"title"`
-	For    MoveWaitCause `json:"for" enum:"space,history,files,unsent,vote,members"`
-	Files  int           `json:"files,omitempty" doc:"How many the new device has yet to fetch."`
-	People []string      `json:"people,omitempty" doc:"With members: some of the names. One of them has to open DeMes."`
+	Chat  string        `json:"chat"`
+	Title string        `json:"title"`
+	For   MoveWaitCause `json:"for" enum:"space,history,files,unsent,vote,members"`
+	Files int           `json:"files,omitempty" doc:"How many the new device has yet to fetch."`
+	// People is a pointer, so that programs can compare two waits.
+	People *[]string `json:"people,omitempty" doc:"With members: some of the names. One of them has to open DeMes."`
+}
+
+// Names returns the People, or nil.
+func (w MoveWait) Names() []string {
+	if w.People == nil {
+		return nil
+	}
+	return *w.People
 }
 
 // MoveWaitCause says what a chat waits for in a move.

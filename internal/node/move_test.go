@@ -54,7 +54,7 @@ func TestAMoveWaitsForAPartnerWhoIsAway(t *testing.T) {
 		next := w.enrolBy(old.BeginMove, old, "ana's new laptop")
 		next.addFolder()
 		time.Sleep(2 * time.Minute)
-		want := []demes.MoveWait{{Chat: pair.String(), Title: old.chat(pair).Title, For: demes.MoveWaitsForMembers, People: []string{"ben"}}}
+		want := []demes.MoveWait{{Chat: pair.String(), Title: old.chat(pair).Title, For: demes.MoveWaitsForMembers, People: &[]string{"ben"}}}
 		for side, v := range map[string]*demes.MoveView{"old": old.move(), "new": next.incomingMove()} {
 			if v == nil || !reflect.DeepEqual(v.Waits, want) {
 				t.Fatalf("the %s device shows %+v, want the waits %+v", side, v, want)

@@ -120,7 +120,7 @@ func describeWait(wait demes.MoveWait) string {
 	case demes.MoveWaitsForFiles:
 		return fmt.Sprintf("files left to copy: %d", wait.Files)
 	case demes.MoveWaitsForMembers:
-		return "one of these has to open DeMes: " + console.Plain(strings.Join(wait.People, ", "))
+		return "one of these has to open DeMes: " + console.Plain(strings.Join(wait.Names(), ", "))
 	}
 	return moveWaits[wait.For]
 }

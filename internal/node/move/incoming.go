@@ -34,7 +34,7 @@ func (in *incoming) record(from, self demes.DeviceID, ask *wire.MoveAsk) {
 		if wait := chat.GetWait(); wait != nil {
 			v.Waits = append(v.Waits, demes.MoveWait{
 				Chat: chatOf(chat.GetId()).String(), Title: wait.GetTitle(), For: demes.MoveWaitCause(wait.GetCause()),
-				Files: int(wait.GetFiles()), People: wait.GetPeople(),
+				Files: int(wait.GetFiles()), People: peopleOf(wait),
 			})
 		}
 	}
@@ -74,5 +74,12 @@ func putWait(wait demes.MoveWait) *wire.MoveWait {
 	if wait.For == "" {
 		return nil
 	}
-	return &wire.MoveWait{Title: wait.Title, Cause: string(wait.For), Files: uint32(wait.Files), People: wait.People}
+	return &wire.MoveWait{Title: wait.Title, Cause: string(wait.For), Files: uint32(wait.Files), People: wait.Names()}
+}
+
+func peopleOf(wait *wire.MoveWait) *[]string {
+	if len(wait.GetPeople()) == 0 {
+		return nil
+	}
+	return new(wait.GetPeople())
 }

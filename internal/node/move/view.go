@@ -58,7 +58,7 @@ func (m *Mover) waitOf(chat Chat, progress *wire.MoveAnswer_Chat) demes.MoveWait
 	case m.holdsOnlyVote(chat):
 		wait.For = demes.MoveWaitsForVote
 	case !m.isWitnessed(chat, progress):
-		wait.For, wait.People = demes.MoveWaitsForMembers, others[:min(len(others), maxNamed)]
+		wait.For, wait.People = demes.MoveWaitsForMembers, new(others[:min(len(others), maxNamed)])
 	}
 	return wait
 }
