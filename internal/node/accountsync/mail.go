@@ -17,8 +17,10 @@ const (
 	startDelay = 3 * time.Second // the last process may have ended while the part waited
 	draftDelay = 10 * time.Minute
 
-	// mailTTL is how long a mailed part stays useful.
-	mailTTL = 28 * 24 * time.Hour
+	// mailTTL is how long a mailed part stays useful. Nothing confirms it, so it is as long as the relays hold one copy.
+	mailTTL = 14 * 24 * time.Hour
+	// urgentTTL replaces it for a part without a MailDelay, which is worth a second copy.
+	urgentTTL = 2 * mailTTL
 )
 
 // Mailbox is the mailbox of a chat that both devices are in. Two values are equal only if they have the same queue.
@@ -83,6 +85,9 @@ func queuing(ctx context.Context, to demes.DeviceID, part Part, delay time.Durat
 	d := dispatch.Dispatch{
 		To: to, Topic: part.Name, Version: part.Version, Frame: &wire.Frame{Kind: &wire.Frame_AccountSync{AccountSync: sync}},
 		Delay: delay.Milliseconds(), TTL: mailTTL.Milliseconds(), Steps: steps,
+	}
+	if part.MailDelay == 0 {
+		d.TTL = urgentTTL.Milliseconds()
 	}
 	return func(q *dispatch.Queue) { q.Send(d) }
 }
