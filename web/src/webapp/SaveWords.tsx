@@ -1,4 +1,5 @@
 import { type ReactNode, useState } from 'react'
+import { ServerFilePart } from '../account/ServerFilePart'
 import { useAccount } from '../account/useAccount'
 import { WordsPart } from '../account/WordsPart'
 import { useStore } from '../state/context'
@@ -34,6 +35,7 @@ export function SaveWords({ minMessages = 1, children }: { minMessages?: number;
       </div>
       <Dialog open={open} onClose={() => setOpen(false)} title={t('Backup')}>
         <WordsPart account={state.account} lock={state.lock} onDone={answer} />
+        <ServerFilePart account={state.account} onChanged={state.refresh} />
       </Dialog>
     </aside>
   )
