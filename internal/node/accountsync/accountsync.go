@@ -11,7 +11,6 @@ package accountsync
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
@@ -39,6 +38,11 @@ type Part struct {
 	Mailbox   Mailbox       // nil: it is not mailed
 	MailDelay time.Duration // for which a change waits for a letter that is posted anyway
 	Steps     int           // a change of it encodes the part again
+}
+
+// hasOnlyNewDraft reports whether a part differs from an earlier version and core by its draft alone.
+func (p Part) hasOnlyNewDraft(version, core demes.Hash) bool {
+	return p.Core != demes.Hash{} && p.Core == core && p.Version != version
 }
 
 // Node gives the Syncer access to the account and the network.
@@ -159,8 +163,4 @@ func (s *Syncer) peer(device demes.DeviceID) *peer {
 		s.peers[device] = &peer{has: map[string]demes.Hash{}, link: newLink(), mailed: map[string]mailing{}}
 	}
 	return s.peers[device]
-}
-
-func (s *Syncer) isOther(device demes.DeviceID) bool {
-	return slices.Contains(s.cfg.Node.Others(), device)
 }

@@ -162,9 +162,8 @@ func (s *Syncer) isDraftHeld(to demes.DeviceID, part Part) bool {
 	if state.seen != part.Version {
 		state.seen, state.changedAt = part.Version, now
 	}
-	hasOnlyNewDraft := part.Core != demes.Hash{} && part.Core == state.toldCore && part.Version != state.told
 	isTyping := part.HasDraft && now < state.changedAt+typingPauseMs
-	return hasOnlyNewDraft && (isTyping || s.cfg.Node.Sleeps(to)())
+	return part.hasOnlyNewDraft(state.told, state.toldCore) && (isTyping || s.cfg.Node.Sleeps(to)())
 }
 
 // isDue reports whether a part's content should be sent. That happens once for each pair of versions, so two devices

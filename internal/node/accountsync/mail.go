@@ -2,6 +2,7 @@ package accountsync
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -63,9 +64,8 @@ func (s *Syncer) mail(ctx context.Context, to demes.DeviceID, part Part, isLinke
 }
 
 func delayOf(part Part, last mailing, isLinked bool) time.Duration {
-	hasOnlyNewDraft := part.Core != demes.Hash{} && part.Core == last.core && part.Version != last.version
 	switch {
-	case hasOnlyNewDraft:
+	case part.hasOnlyNewDraft(last.version, last.core):
 		return draftDelay
 	case isLinked:
 		return Delay
@@ -98,7 +98,7 @@ func (s *Syncer) HandleMailed(ctx context.Context, from demes.DeviceID, frame *w
 		return ctx.Err()
 	}
 	defer s.unlock()
-	if !s.isOther(from) {
+	if !slices.Contains(s.cfg.Node.Others(), from) {
 		return nil
 	}
 	p := s.peer(from)
