@@ -171,8 +171,9 @@ func (n *PushNotes) MustResubscribe() bool {
 // WakeState returns who wakes this browser for the chat's messages. It is empty unless the browser wants that, and its
 // subscription is current.
 func (n *PushNotes) WakeState() demes.WakeState {
+	isSubscribed := n.wish.Subscription != nil && !n.wish.IsOutdated
 	switch {
-	case n.wish.Subscription == nil || n.wish.IsLimited || n.isMuted() || n.wish.IsOutdated:
+	case !isSubscribed || n.wish.IsLimited || n.isMuted():
 		return ""
 	case n.Pusher().IsZero():
 		return demes.WokenByNobody
@@ -296,9 +297,9 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 	}
 	note.Test = n.owesTest && note.Subscription != nil
 	hasSettings := b.isOutOfStep || !bytes.Equal(settings, b.Settings)
-	hasMessage := note.Message != 0 || note.Previews != nil
+	hasMessage := note.Message != 0 || note.Previews != nil || len(note.Deleted) > 0
 	asksForPush := note.Test || len(note.Awaited)+len(steps) > 0
-	hasNews := hasSettings || hasMessage || asksForPush || len(note.Deleted) > 0
+	hasNews := hasSettings || hasMessage || asksForPush
 	wantsMessages := (!note.Limited || note.AwaitsFirst) && !n.isMuted()
 	owesAck := note.Subscription != nil && wantsMessages && b.acked != received
 	if !hasNews && !owesAck && len(note.Read) == 0 {

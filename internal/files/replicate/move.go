@@ -51,7 +51,8 @@ func (d *Drive) Inherit(from demes.DeviceID, chat demes.ChatID, ids []demes.Hash
 	defer d.mu.Unlock()
 	for _, id := range ids {
 		f := d.files[id]
-		if f == nil || !f.isIn(chat) || d.isHidden(f) || d.Blobs.Has(id) {
+		isShown := f != nil && f.isIn(chat) && !d.isHidden(f)
+		if !isShown || d.Blobs.Has(id) {
 			continue
 		}
 		missing++
