@@ -135,7 +135,7 @@ func Stop(p *task.Program) *cobra.Command {
 		}
 		for _, chat := range list.Chats {
 			if wording.HasUnsent(chat) {
-				t.Warn("Not everything was sent in "+console.InQuotes(chat.Title), "It is saved, and goes out when DeMes runs here again.")
+				t.Warn("Something was still unsent in "+console.InQuotes(chat.Title), "What the stop could not send is saved, and goes out when DeMes runs here again.")
 			}
 		}
 		return nil
