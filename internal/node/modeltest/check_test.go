@@ -369,7 +369,7 @@ func (w *world) checkGone(s, ben *snapshot) error {
 	for _, m := range w.messages {
 		wasDeleted := m.deleted.holds() && (m.sent.holds() || m.sent.synced && ben.byID[m.id].ID != "")
 		isGone := ben.byID[m.id].Deleted && !ben.byID[m.id].Discarded && s.isOwed(m)
-		keepsOwnImport := m.isImport && m.expires && m.sent.by == s.device // docs/reference.md: it expires only for the others
+		keepsOwnImport := m.isImport && m.expires && m.sent.by.owner == s.owner // docs/reference.md: it expires only for other people
 		if wasDeleted || isGone && !keepsOwnImport {
 			gone = append(gone, m.words...)
 		}
