@@ -129,7 +129,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.links = &Links{
 		facts: c.facts, roster: c.roster, peers: c.peers, hosts: c.hosts, reads: c.reads, out: c.out, owner: c.owner,
 		contents: c.contents, history: c.history, hosting: c.hosting, voting: c.voting, recovery: c.recovery, audit: c.audit, replication: c.replication, heartbeat: c.heartbeat,
-		watch: heartbeat.NewWatch(c.facts, c.peers),
+		watch: heartbeat.NewWatch(c.facts, c.peers), announcer: c.announcer,
 	}
 	c.hostWatch = &hostWatch{
 		facts: c.facts, roster: c.roster, peers: c.peers, hosts: c.hosts, out: c.out, owner: c.owner,

@@ -38,6 +38,7 @@ func (l *Links) Connected(now demes.Now, d demes.DeviceID) {
 		}
 	}
 	l.peers.SendHave(d, true)
+	l.announcer.SendOffer(d) // its Have may have come while it was still a stranger here
 	l.replication.RetryNow()
 	l.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
