@@ -141,6 +141,7 @@ func (c *Chat) readValues(values journal.Values) error {
 	c.pushNotes.Restore(values)
 	c.outbox.ReadMarks().RestoreRead(values)
 	c.outbox.RestoreSent(values)
+	c.outbox.RestoreCopied(values)
 	c.contents.Features().Restore(values)
 	c.upgrader.final = readFinal(values[valueFinal])
 	return errors.Join(c.owner.Restore(values), c.metadata.RestoreTitle(values), c.metadata.Restore(values), c.membership.Restore(values), c.mailRaft.Restore(values), c.mailbox.Restore(values),

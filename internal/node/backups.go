@@ -9,6 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/feature/imports"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/identity"
@@ -109,9 +110,11 @@ func (cs *chats) beginBackup(ctx context.Context, id demes.ChatID) (*backup.Chat
 	if r == nil || r.feed.Hidden() {
 		return nil, nil
 	}
-	begun, err := submitToRunner(ctx, r, nil, func(c *chat.Chat) (*backup.Chat, error) { return r.beginBackup(r.feed.Build(c).Phase) })
+	begun, err := submitToRunner(ctx, r, nil, func(c *chat.Chat) (*backup.Chat, error) {
+		return r.beginBackup(r.feed.Build(c).Phase, c.Outbox().Delivery())
+	})
 	if err != nil && r.stopped.Load() { // a stopped chat persists nothing more, so it is safe to read from here
-		begun, err = r.beginBackup(r.feed.Last().Phase)
+		begun, err = r.beginBackup(r.feed.Last().Phase, outbox.Delivery{Device: cs.me.Device})
 	}
 	if err != nil && r.stopped.Load() {
 		return nil, &demes.Error{Code: demes.CodeStorage, Title: "A chat cannot be read, so the backup would be incomplete",
@@ -121,7 +124,7 @@ func (cs *chats) beginBackup(ctx context.Context, id demes.ChatID) (*backup.Chat
 }
 
 // beginBackup returns a snapshot of the chat's persisted state and file list, to be written to a backup.
-func (r *runner) beginBackup(phase demes.Phase) (*backup.Chat, error) {
+func (r *runner) beginBackup(phase demes.Phase, delivery outbox.Delivery) (*backup.Chat, error) {
 	saved, err := r.store.Load(r.id)
 	if err != nil {
 		return nil, err
@@ -135,7 +138,11 @@ func (r *runner) beginBackup(phase demes.Phase) (*backup.Chat, error) {
 		begun.Files[event] = m
 	}
 	begun.Backup, err = chat.BeginBackup(r.chatConfig(), r.now(), saved, phase)
-	return begun, err
+	if err != nil {
+		return nil, err
+	}
+	delivery.AddTo(begun.Values())
+	return begun, nil
 }
 
 // RestoreFile restores an account into a new profile from a backup or an account export. The file is streamed, so

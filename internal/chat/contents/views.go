@@ -46,6 +46,7 @@ func (vs *Views) Message(entry journal.Entry) demes.MessageView {
 		at := session.TimeOf(e.ExpiresMs)
 		v.ExpiresAt = &at
 	}
+	isSent, isOnlyMailed := vs.outbox.Progress(e.ID)
 	switch {
 	case entry.Void != "":
 		v.State, v.Problem = demes.StateFailed, voidProblem(entry.Void)
@@ -59,7 +60,7 @@ func (vs *Views) Message(entry journal.Entry) demes.MessageView {
 	default:
 		v.HeldBy = vs.countUnsettledHolders(e.ID)
 		v.State = demes.StateSent
-		if e.ID.Device == vs.facts.Self() && !vs.outbox.IsSent(e.ID.Seq) {
+		if !isSent {
 			v.State = demes.StatePending
 		}
 	}
@@ -67,8 +68,7 @@ func (vs *Views) Message(entry journal.Entry) demes.MessageView {
 		vs.aside.showTooLate(&v, e)
 		vs.aside.showStranded(&v)
 	}
-	isOwnUndelivered := v.HeldBy <= 1 && v.State != demes.StateFailed && e.ID.Device == vs.facts.Self()
-	v.Mailed = isOwnUndelivered && vs.facts.Mail().Has(e.ID.Seq) && !vs.outbox.IsHeld(e.ID.Seq)
+	v.Mailed = isOnlyMailed && v.HeldBy <= 1 && v.State != demes.StateFailed
 	vs.showRefused(&v, e, entry.Index)
 	return v
 }

@@ -47,6 +47,7 @@ type Outbox struct {
 	removalAt    int64                // Mono ms since when contents have waited for a removal; 0: they are not waiting
 	left         bool                 // the leave event is written, and nothing may follow it
 	sent         demes.Mark           // the last event that is stored as sent
+	copied       Delivery             // of the device from which the chat was copied
 	mayPost      func() bool          // nil: always
 
 	isLeaveHeld    bool
