@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
@@ -195,6 +196,12 @@ func TestOnlyAdminsEditWhileOnlyTheyPost(t *testing.T) {
 			}
 			ann.Stop()
 			ann.Start()
+		}
+		second := w.AddDevice(ann, "Ann2")
+		second.Enter(ann.Link(id))
+		time.Sleep(time.Minute)
+		if m, err := second.FindMessage(ctx, id, remark); err != nil || m.Text != "edited before" {
+			t.Errorf("a device that has joined later shows %q: %v", m.Text, err)
 		}
 		succeeds(t, bo.DeleteMessage(ctx, id, remark))
 	})

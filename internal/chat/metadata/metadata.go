@@ -270,7 +270,6 @@ func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
 		}
 	}
 	if p, is := md.board[partAdminsPost]; is {
-		md.freeEditsUpTo = md.facts.State().Head.Index
 		md.recordAdminsPost(p.proof.GetIndex(), p.change.GetAdminsPost())
 	}
 	md.Unsettle(md.facts.State().Head.Index) // it may have changed after the state of the base

@@ -155,3 +155,13 @@ func TestTwoWelcomesWaitForAFullDisk(t *testing.T) {
 	longtest.Only(t)
 	reportDense(t, playDenseSeed(t, 124251, denseDraws{deeds: 16, mishaps: true}, planted.Bugs{}))
 }
+
+func TestSeedsOfMovesThatHaveFoundAFault(t *testing.T) {
+	longtest.Only(t)
+	for fault, seed := range map[string]uint64{
+		"the copy of a left chat shows an unsent message as sent":  6,
+		"a new device shows an edit that the members have refused": 20,
+	} {
+		t.Run(fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, seed, allDraws, planted.Bugs{})) })
+	}
+}
