@@ -126,7 +126,7 @@ func listServers(t *task.Task, absent *demes.Error) {
 		if s.InUse {
 			state = "in use"
 		}
-		t.Printf("%s: %s\n  %s\n", console.Plain(s.Origin), state, wording.ServerTrust(s))
+		t.Printf("%s: %s\n  %s\n", console.Plain(s.Origin), state, wording.ServerTrust(s)+" "+wording.ServerKeepsList)
 	}
 	if t.Chat.ServerRequest != nil {
 		t.Printf("%s\n", console.Plain(wording.ServerRequest(t.Chat)))

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
 )
 
 // prepareMailbox comes before an invite link, which names the chat's relays. It asks the question
@@ -70,6 +71,7 @@ func askGuest(ctx context.Context, t *task.Task, id string) (byMail bool, err er
 	}
 	settings := t.NetworkSettings(ctx)
 	if join.OwnMailbox {
+		t.Warn("This chat has a server", "It sees who writes when. "+wording.ServerKeepsList)
 		return !settings.MailboxesFixed, nil
 	}
 	if !task.IsUnasked(settings) {

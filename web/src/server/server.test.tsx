@@ -2,7 +2,7 @@ import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import type { ReactNode } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
-import type { Chat, ChatFile, Mailbox, NetworkSettings, Node, Server } from '../api/types'
+import type { Chat, ChatFile, Join, Mailbox, NetworkSettings, Node, Server } from '../api/types'
 import { Encryption } from '../details/Encryption'
 import { LeftOut } from '../files/LeftOut'
 import { fileLimit, MAX_MAILED } from '../files/limit'
@@ -16,6 +16,7 @@ import { prepareInvite, usesMailbox } from '../state/mailbox'
 import { draw } from '../testing/draw'
 import { chat, member, node } from '../testing/samples'
 import { NameForm } from '../webapp/Entrance'
+import { JoinProgress } from '../welcome/JoinProgress'
 import { ServerQuestion } from './ServerQuestion'
 import { ServerSteps } from './ServerSteps'
 import { ServerWarning } from './ServerWarning'
@@ -65,6 +66,12 @@ it.each([['lost', false], ['new', true]])('warns of losing the mailbox only with
   await show(<Keepers chat={shown} names={new Map(keepers.map((keeper) => [keeper.device, keeper.name]))} me={shown.me} />, [shown])
   await act(async () => void fireEvent.click(screen.getByRole('button', { name: new RegExp(`Remove.*${name}`, 'iu') })))
   expect(document.body.textContent).toContain(warns ? 'mailbox is there' : 'Nothing is lost')
+})
+
+it.each([[true], [false]])('tells an installed guest that the server of a link keeps the list of chats: %s', async (hasServer) => {
+  const join: Join = { join: 'j', state: 'knocking', tried: [], mailbox: true, own_mailbox: hasServer }
+  const { container } = await show(<JoinProgress join={join} />, [])
+  expect(container.textContent.includes('keeps your list of chats')).toBe(hasServer)
 })
 
 it('asks for a restart of a server without the browser app, and warns of the keys', async () => {

@@ -2,6 +2,7 @@ import { useRef } from 'react'
 import type { Join, JoinState } from '../api/types'
 import { Question, useUnasked } from '../mailbox/Question'
 import { useJoinSign } from '../mailbox/useJoinSign'
+import { keepsList } from '../server/trust'
 import { cancelJoin, hasFailed } from '../state/joining'
 import { needsConsent } from '../state/mailbox'
 import { useCan, useSession } from '../state/context'
@@ -52,6 +53,12 @@ function Addresses({ join }: { join: Join }) {
   )
 }
 
+/** Says what the server of a link does. A browser member has read that at the entrance. */
+function ServerNote({ join }: { join: Join }) {
+  if (!useCan('connections') || join.own_mailbox !== true) return null
+  return <p className="hint">{t('Messages travel, encrypted, through this chat’s own server, which sees your IP address, and when and how much is sent.')} {keepsList()}</p>
+}
+
 /** Shows the progress of joining a chat. */
 export function JoinProgress({ join }: { join: Join }) {
   const session = useSession()
@@ -88,6 +95,7 @@ export function JoinProgress({ join }: { join: Join }) {
       {asks && <Question takesFocus onAnswer={() => leaveButton.current?.focus()} />}
       {join.state === 'knocking' && join.code !== undefined && join.code !== '' && <Code code={join.code} />}
       {join.awaited_devices !== undefined && <LostDevices awaited={join.awaited_devices} />}
+      {!over && <ServerNote join={join} />}
       <JoinNotice joins={[join]} />
       <Addresses join={join} />
       <div className="join-buttons">
