@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/move"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -20,7 +21,7 @@ import (
 // movingChats implements move.Chats.
 type movingChats struct{ *Node }
 
-// scanPage is how many entries are read at a time in search of what the user has deleted.
+// scanPage is how many entries are read at a time in search of deleted or disappearing messages.
 const scanPage = 1024
 
 var errNoDrive = errors.New("this node has no folder for files")
@@ -68,10 +69,14 @@ func describeForMove(r *runner, c *chat.Chat) (move.Chat, error) {
 		}
 	}
 	prefs, _ := r.feed.PrefsVersion()
-	expiring, _, err := r.store.Expiring(r.id, math.MaxInt64, 1)
+	expiring, _, err := r.store.Expiring(r.id, math.MaxInt64, scanPage)
+	isMessage := func(id demes.EventID) bool { // the secret of a mailbox expires too
+		_, err := r.feed.Messages().Get(c, id)
+		return err == nil
+	}
 	return move.Chat{
 		Preferences: prefs.Hash(), IsFetching: c.Contents().IsFetching(), Erasures: c.Contents().LocalErasures(),
-		WitnessedIndex: witnessed, HasExpiring: len(expiring) > 0,
+		WitnessedIndex: witnessed, HasExpiring: slices.ContainsFunc(expiring, isMessage),
 	}, err
 }
 
@@ -226,5 +231,8 @@ func (n movingChats) InheritHolders(id demes.ChatID, known *wire.FilesKnown) {
 }
 
 func (n movingChats) InheritFiles(from demes.DeviceID, id demes.ChatID, files []demes.Hash) (missing int, lacksSpace bool) {
+	if n.planted.Has(planted.Forgetful) {
+		return 0, false
+	}
 	return n.drive.Inherit(from, id, files) // without a drive, no manifest has come
 }

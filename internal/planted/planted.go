@@ -108,3 +108,6 @@ const (
 	Tacit   = Docile + 1 + iota // finish: a guest is not woken for its answer
 	Nagging                     // push: a member is reminded of a guest whom it has answered
 )
+
+// Forgetful breaks T4: a move does not wait for files. Package modeltest tries it.
+const Forgetful = Nagging + 1

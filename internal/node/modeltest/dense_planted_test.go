@@ -80,3 +80,14 @@ func TestPlantedWordOfARemovedMemberIsCaught(t *testing.T) {
 		t.Errorf("the check of C4 did not catch its bug: %v", findings)
 	}
 }
+
+func TestPlantedLossInAMoveIsCaught(t *testing.T) {
+	findings := playDense(t, 0, func(t *testing.T) *denseWorld {
+		w := newDenseWorld(t, 0, mailSetup{meets: true}, planted.Only(planted.Forgetful))
+		w.endsWithMove = true
+		return w
+	})
+	if !slices.ContainsFunc(findings, func(one string) bool { return strings.HasPrefix(one, string(ruleSame)) }) {
+		t.Errorf("the check of T4 did not catch its bug: %v", findings)
+	}
+}

@@ -15,7 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/store"
 )
 
-// ruleSame is broken if a person sees anything else after a move or a restore.
+// ruleSame is broken if a person sees anything else after a move or a restore (T4).
 const ruleSame rule = "same"
 
 // belongings is all that a device shows, as JSON by the name of each thing.
@@ -137,7 +137,8 @@ func (w *denseWorld) judgeSuccession() {
 // keepToOneself gives a device things that no other person has.
 func (w *denseWorld) keepToOneself(v *visitor) {
 	notes := w.chatID(v.Notes(ctx))
-	m, err := v.SendFile(ctx, notes, demes.NewFile{Name: "scan.bin", Type: "application/octet-stream", Caption: "my passport"}, 1000, bytes.NewReader(noise(1000)), "")
+	scan := demes.NewFile{Name: "scan.bin", Type: "application/octet-stream", Caption: "my passport"}
+	m, err := v.SendFile(ctx, notes, scan, largeFile, bytes.NewReader(noise(largeFile)), "")
 	w.must(err)
 	w.must(v.Star(ctx, notes, w.eventID(m), true))
 	for id, chat := range v.chats() {
@@ -149,6 +150,9 @@ func (w *denseWorld) keepToOneself(v *visitor) {
 		}
 	}
 }
+
+// largeFile is a size that no device fetches unasked.
+const largeFile = 6 << 20
 
 const shortExport = "13/03/2024, 10:01 - Ben: Hello\n13/03/2024, 10:02 - Ana: Hi\n"
 

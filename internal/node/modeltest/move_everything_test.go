@@ -2,6 +2,7 @@ package modeltest
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,7 +28,7 @@ func (f *familyWorld) stock(p *phone, club, cleared demes.ChatID) {
 	notes, err := demes.ParseChatID(view.ID)
 	f.must(err)
 	starred, unwanted := say(notes, "buy milk"), say(f.chat, "never mind")
-	attach(notes, 6<<20) // which no device fetches unasked
+	attach(notes, largeFile)
 	attach(club, 1000)
 	for _, chat := range []demes.ChatID{f.chat, club} {
 		_, err = p.Import(ctx, chat, demes.NewImport{}, int64(len(shortExport)), strings.NewReader(shortExport))
@@ -60,8 +61,17 @@ func TestAReadyMoveHasBroughtEverything(t *testing.T) {
 			}
 		},
 		"after the new disk was full again and again": func(f *familyWorld, old, next *phone) {
-			f.open(old.visitor)
 			f.open(next.visitor)
+			next.disk.planFull(1, 2*time.Minute)
+			f.open(old.visitor)
+			waitsForSpace := func(wait demes.MoveWait) bool { return wait.For == demes.MoveWaitsForSpace }
+			if !f.await(time.Minute, func() bool { return slices.ContainsFunc(f.moveOf(old.visitor).Waits, waitsForSpace) }) {
+				f.fatalf("the old phone does not say that the new one is full: %+v", f.moveOf(old.visitor))
+			}
+			if f.moveOf(old.visitor).HasWords {
+				f.fatalf("the old phone says that the full one has the words")
+			}
+			next.disk.mend()
 			for operation := 1; operation < 200; operation += 1 + operation/3 {
 				next.disk.planFull(operation, 3*time.Second)
 				f.pass(4 * time.Second)
@@ -84,8 +94,8 @@ func TestAReadyMoveHasBroughtEverything(t *testing.T) {
 				f.together(ana, next, func() {
 					before = f.belongingsOf(ana.visitor)
 					f.await(3*time.Minute, func() bool { v := f.moveOf(ana.visitor); return v.HasWords && len(v.Waits) == 0 })
-					if v := f.moveOf(ana.visitor); len(v.Waits) > 0 {
-						f.fatalf("the move does not get ready: %+v", v)
+					if v := f.moveOf(ana.visitor); len(v.Waits)+len(v.Disappearing) > 0 {
+						f.fatalf("the move is not ready, or names a loss: %+v", v)
 					}
 					f.must(ana.FinishMove())
 					f.await(time.Minute, func() bool { return f.moveOf(ana.visitor).Done })

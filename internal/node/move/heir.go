@@ -2,7 +2,6 @@ package move
 
 import (
 	"context"
-	"errors"
 	"io"
 	"slices"
 	"sync"
@@ -81,7 +80,7 @@ func (h *heir) run(from demes.DeviceID, ask *wire.MoveAsk) {
 		if err != nil && h.work.ctx.Err() == nil {
 			h.cfg.Log.Warn("a chat does not move yet", "chat", id.Short(), "err", err)
 		}
-		if errors.Is(err, &demes.Error{Code: demes.CodeStorageFull}) {
+		if isDiskFull(err) {
 			progress = &wire.MoveAnswer_Chat{Id: wanted.GetId(), LacksSpace: true}
 		}
 		h.mu.Lock()

@@ -28,8 +28,8 @@ func (m *Mover) IncomingView() *demes.MoveView {
 	return m.incoming.published
 }
 
-func (in *incoming) record(from, self demes.DeviceID, ask *wire.MoveAsk) {
-	v := &demes.MoveView{Device: self.String(), HasWords: true, Finishing: ask.GetFinish()}
+func (in *incoming) record(from, self demes.DeviceID, ask *wire.MoveAsk, hasWords bool) {
+	v := &demes.MoveView{Device: self.String(), HasWords: hasWords, Finishing: ask.GetFinish()}
 	for _, chat := range ask.GetChats() {
 		if wait := chat.GetWait(); wait != nil {
 			v.Waits = append(v.Waits, demes.MoveWait{

@@ -235,7 +235,7 @@ func (m *Mover) send(ctx context.Context) error {
 	if m.cfg.Node.IsRevoked(now.To) {
 		return m.Cancel()
 	}
-	if progress != nil && !now.HasWords {
+	if !now.HasWords && confirmsWords(progress) {
 		if err := m.recordHasWords(now); err != nil {
 			return err
 		}
@@ -266,6 +266,16 @@ func (m *Mover) send(ctx context.Context) error {
 	return nil
 }
 
+// confirmsWords reports whether an answer shows that the new device has persisted the seed. progress is nil without one.
+func confirmsWords(progress map[demes.ChatID]*wire.MoveAnswer_Chat) bool {
+	for _, one := range progress {
+		if !one.GetLacksSpace() {
+			return true
+		}
+	}
+	return progress != nil && len(progress) == 0
+}
+
 // recordHasWords persists that the new device has answered, unless the move has changed since before.
 func (m *Mover) recordHasWords(before record) error {
 	m.mu.Lock()
@@ -277,18 +287,23 @@ func (m *Mover) recordHasWords(before record) error {
 	return m.set(before)
 }
 
-// receive is the new device's side. It answers only once the seed is persisted.
+// receive is the new device's side. Until the seed is persisted, it can only answer that every chat lacks space.
 func (m *Mover) receive(ctx context.Context, from demes.DeviceID, ask *wire.MoveAsk) error {
 	if m.cfg.Node.IsRevoked(from) {
 		return nil
 	}
 	if !m.cfg.Me.HasWords() {
-		if err := m.adopt(ask); err != nil {
+		err := m.cfg.Me.AdoptSeed(ask.GetSeed(), ask.GetWordsSaved())
+		if isDiskFull(err) && len(ask.GetChats()) > 0 {
+			m.incoming.record(from, m.cfg.Me.Device, ask, false)
+			m.cfg.Node.Send(from, &wire.AccountNews{MoveAnswer: answerWithoutSpace(ask)})
+		}
+		if err != nil {
 			return err
 		}
 		m.cfg.OnChanged()
 	}
-	m.incoming.record(from, m.cfg.Me.Device, ask)
+	m.incoming.record(from, m.cfg.Me.Device, ask, true)
 	if !ask.GetFinish() {
 		m.cfg.Node.Send(from, &wire.AccountNews{MoveAnswer: m.heir.answer(from, ask)})
 		return nil
@@ -299,7 +314,12 @@ func (m *Mover) receive(ctx context.Context, from demes.DeviceID, ask *wire.Move
 	return m.cfg.Node.RevokeDevice(ctx, from)
 }
 
-// adopt persists the seed last, so that a crash repeats the rest.
-func (m *Mover) adopt(ask *wire.MoveAsk) error {
-	return m.cfg.Me.AdoptSeed(ask.GetSeed(), ask.GetWordsSaved())
+func isDiskFull(err error) bool { return errors.Is(err, &demes.Error{Code: demes.CodeStorageFull}) }
+
+func answerWithoutSpace(ask *wire.MoveAsk) *wire.MoveAnswer {
+	answer := &wire.MoveAnswer{}
+	for _, chat := range ask.GetChats() {
+		answer.Progress = append(answer.Progress, &wire.MoveAnswer_Chat{Id: chat.GetId(), LacksSpace: true})
+	}
+	return answer
 }

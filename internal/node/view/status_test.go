@@ -46,6 +46,7 @@ func TestAChatHasOneStatus(t *testing.T) {
 		"no consent yet":           {"consent delivery", []fact{mailbox}},
 		"consent refused":          {"", []fact{mailbox, func(s *situation) { s.settings.MailboxesAsked = true }}},
 		"a request":                {"", []fact{mailbox, func(s *situation) { s.Request = &demes.PersonView{} }}},
+		"during a move":            {"mailed", []fact{mail, mailed, func(s *situation) { s.isMoving = true }}},
 		"an own mailbox":           {"mailed close", []fact{mailbox, mailed, func(s *situation) { s.OwnMailbox = true }}},
 		"not at a relay":           {"posting", []fact{mail, unsent, overdue}},
 		"at a relay":               {"mailed close", []fact{mail, mailed, changing, file(demes.WaitsForConnection)}},
