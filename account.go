@@ -86,7 +86,7 @@ type MoveView struct {
 type MoveWait struct {
 	Chat  string        `json:"chat"`
 	Title string        `json:"title"`
-	For   MoveWaitCause `json:"for" enum:"space,history,files,unsent,vote,members"`
+	For   MoveWaitCause `json:"for" enum:"space,mailbox,history,files,unsent,vote,members"`
 	Files int           `json:"files,omitempty" doc:"How many the new device has yet to fetch."`
 	// People is a pointer, so that programs can compare two waits.
 	People *[]string `json:"people,omitempty" doc:"With members: some of the names. One of them has to open DeMes."`
@@ -106,9 +106,10 @@ type MoveWaitCause string
 // The causes.
 const (
 	MoveWaitsForSpace   MoveWaitCause = "space"   // the new device's disk is full
+	MoveWaitsForMailbox MoveWaitCause = "mailbox" // the new device is a browser, and the chat has neither a server nor a mailbox
 	MoveWaitsForHistory MoveWaitCause = "history" // the new device is not in the chat, or lacks messages
 	MoveWaitsForFiles   MoveWaitCause = "files"   // the new device lacks files that the old one holds
-	MoveWaitsForMembers MoveWaitCause = "members" // no other person, server or mailbox knows of the new device and its vote
+	MoveWaitsForMembers MoveWaitCause = "members" // other people have to admit the new device, hear of it, or keep up a quorum without the old one
 	MoveWaitsForUnsent  MoveWaitCause = "unsent"  // a message or file is only on the old device
 	MoveWaitsForVote    MoveWaitCause = "vote"    // the old device has the only vote
 )

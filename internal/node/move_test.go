@@ -76,6 +76,48 @@ func TestAMoveWaitsForAPartnerWhoIsAway(t *testing.T) {
 	})
 }
 
+func TestAMoveLeavesAQuorumWithoutTheOldDevice(t *testing.T) {
+	for _, mover := range []int{0, 1} { // the host, and another voter
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t)
+			w.files = true
+			all := []*party{w.add("ana"), w.add("ben"), w.add("cy")}
+			old, other := all[mover], all[1-mover]
+			group := w.chatOf(all...)
+			time.Sleep(time.Minute)
+			all[2].kill()
+			next := w.enrolBy(old.BeginMove, old, "a new laptop")
+			time.Sleep(time.Minute)
+			old.awaitReadyMove()
+			if err := old.FinishMove(); err != nil {
+				t.Fatal(err)
+			}
+			w.until("the move is done", func() bool { return old.move().Done })
+			old.kill()
+			w.say(next, group, "from my new laptop")
+			w.settled(group, 1, next, other)
+		})
+	}
+}
+
+func TestAMoveNamesTheVotersWhoCouldAdmitTheNewDevice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.files = true
+		old, ben, cy := w.add("ana"), w.add("ben"), w.add("cy")
+		w.chatOf(old, ben, cy)
+		time.Sleep(time.Minute)
+		ben.kill()
+		cy.kill()
+		w.enrolBy(old.BeginMove, old, "a new laptop")
+		time.Sleep(time.Minute)
+		waits := old.move().Waits
+		if len(waits) != 1 || !slices.Equal(slices.Sorted(slices.Values(waits[0].Names())), []string{"ben", "cy"}) {
+			t.Errorf("the move waits for %+v, want ben or cy", waits)
+		}
+	})
+}
+
 func TestAMoveNamesOpenLinksAndEndsOnBothSidesWhenCancelled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)

@@ -4003,7 +4003,7 @@ export interface components {
              */
             files?: number;
             /** @enum {string} */
-            for: "space" | "history" | "files" | "unsent" | "vote" | "members";
+            for: "space" | "mailbox" | "history" | "files" | "unsent" | "vote" | "members";
             /** @description With members: some of the names. One of them has to open DeMes. */
             people?: string[];
             title: string;

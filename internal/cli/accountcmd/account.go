@@ -48,7 +48,7 @@ func Account(p *task.Program) *cobra.Command {
 		case account.BackupSaved:
 			rows = append(rows, []string{"backup file", "saved; it knows only the chats that you had then (with messages: demes account backup save FILE)"})
 		case account.HasWords:
-			rows = append(rows, []string{"backup file", "none yet; unlike the words, it brings back your chats: demes account backup save FILE"})
+			rows = append(rows, []string{"backup file", "none yet; it brings back your messages, notes and imports: demes account backup save FILE"})
 		}
 		t.PrintResultTable(account, append(rows, []string{"protected by", protections[lock.Key]}))
 		return nil

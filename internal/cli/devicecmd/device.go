@@ -69,7 +69,7 @@ func Device(p *task.Program) *cobra.Command {
 		Use:   "device",
 		Short: "Add, rename or remove a device",
 		Long: `Use your account on several devices. All of them are in all your chats, and each
-has its own keys. Only the first device has the 24 words of your account.
+has its own keys. A device that you add does not get your 24 words.
 
 To add a device:
 

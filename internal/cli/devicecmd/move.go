@@ -18,9 +18,10 @@ const movePath = "/account/move"
 
 var moveWaits = map[demes.MoveWaitCause]string{
 	demes.MoveWaitsForSpace:   "the new device needs more free space",
+	demes.MoveWaitsForMailbox: "a browser needs a server or a mailbox in this chat: see demes chat server",
 	demes.MoveWaitsForHistory: "the new device does not have all of it yet",
 	demes.MoveWaitsForUnsent:  "something is not sent yet",
-	demes.MoveWaitsForVote:    "this device still has the only vote",
+	demes.MoveWaitsForVote:    "this device is handing it over; wait a moment",
 }
 
 func moveCommand(p *task.Program) *cobra.Command {
@@ -29,7 +30,7 @@ func moveCommand(p *task.Program) *cobra.Command {
 		Use:   "move [-]",
 		Short: "Move your account to a new device, with the 24 words",
 		Long: `Move to a new device. Unlike demes device add, this also passes on your 24 words
-and this device's only votes, and ends by revoking this device.
+and all that only this device has. It ends by revoking this device.
 
   1. Here:             demes device move
   2. On the new one:   open the link, or run: demes run --by-mail --link LINK

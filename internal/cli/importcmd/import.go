@@ -49,7 +49,7 @@ or what demes chat export has saved.
 With media, name the ZIP or the folder. An import holds 2 GB: of a larger export,
 DeMes takes all texts and the smallest files, and names the others.
 
-A terminal first shows what was found, and asks. Only this device has the import,
+A terminal first shows what was found, and asks. Only your devices have the import,
 unless you share it. A later export of the same chat adds what is new, and fills in
 missing files. Times without a zone are taken to be in that of the node, or of an
 earlier export. To read or delete an import: demes chat imports.`,

@@ -136,7 +136,7 @@ func list(t *task.Task, all importList) {
 	rows := [][]string{{"ID", "IMPORTED BY", "WHO HAS IT", "MESSAGES"}}
 	for _, v := range all.Imports {
 		whole := task.WholeOf(v)
-		who, what := "this device", fmt.Sprintf("%d from %s, %s to %s", whole.Messages, messenger(v), wording.Minute(whole.First), wording.Minute(whole.Last))
+		who, what := "only you", fmt.Sprintf("%d from %s, %s to %s", whole.Messages, messenger(v), wording.Minute(whole.First), wording.Minute(whole.Last))
 		if v.Message != "" {
 			who = "the members"
 		}

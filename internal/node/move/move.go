@@ -258,8 +258,8 @@ func (m *Mover) send(ctx context.Context) error {
 			Id: chat.Key[:], Position: chat.Position, IsClosed: chat.isClosed(), Manifest: manifest[:],
 			Preferences: chat.Preferences[:], Wait: putWait(m.waitOf(chat, progress[chat.Key])),
 		})
-		if !chat.isClosed() && m.holdsOnlyVote(chat) && progress[chat.Key].GetIsWhole() {
-			_ = m.cfg.Chats.Handover(ctx, chat.Key, &now.To) // the next review retries
+		if !chat.isClosed() && m.needsOwnVote(chat) && progress[chat.Key].GetIsWhole() {
+			m.passVote(ctx, chat, now.To)
 		}
 	}
 	m.cfg.Node.Send(now.To, &wire.AccountNews{MoveAsk: ask})

@@ -43,10 +43,17 @@ func (m *Mover) View(ctx context.Context) (*demes.MoveView, error) {
 // waitOf returns what would be lost of a chat with this device. Its cause is empty if nothing would.
 func (m *Mover) waitOf(chat Chat, progress *wire.MoveAnswer_Chat) demes.MoveWait {
 	wait := demes.MoveWait{Chat: chat.ID, Title: chat.Title, Files: int(progress.GetMissingFiles())}
-	others := m.otherPeople(chat)
+	others, heir := m.otherPeople(chat), m.successorIn(chat)
+	isShared := !chat.isClosed() && len(others) > 0
+	var awaited []string
 	switch {
 	case progress.GetLacksSpace():
 		wait.For = demes.MoveWaitsForSpace
+	case isShared && heir != nil && heir.Browser && !chat.Mailbox:
+		wait.For = demes.MoveWaitsForMailbox
+	case isShared && heir == nil && chat.Mode == demes.ModeProvisional: // nobody can admit it
+		awaited = m.absentVoters(chat)
+		wait.For = demes.MoveWaitsForHistory
 	case wait.Files > 0:
 		wait.For = demes.MoveWaitsForFiles
 	case !progress.GetIsWhole() || wire.HashOf(progress.GetManifest()) != chat.manifestVersion():
@@ -54,11 +61,15 @@ func (m *Mover) waitOf(chat Chat, progress *wire.MoveAnswer_Chat) demes.MoveWait
 	case chat.isClosed():
 	case slices.Contains(unsentCauses, chat.StatusCause()):
 		wait.For = demes.MoveWaitsForUnsent
-	case len(others) == 0: // the new device continues it unasked, even a browser that may not take its vote
-	case m.holdsOnlyVote(chat):
+	case !isShared: // the new device continues it unasked, even a browser that may not take its vote
+	case m.needsOwnVote(chat):
+		awaited = m.absentVoters(chat)
 		wait.For = demes.MoveWaitsForVote
 	case !m.isWitnessed(chat, progress):
-		wait.For, wait.People = demes.MoveWaitsForMembers, new(others[:min(len(others), maxNamed)])
+		awaited = others
+	}
+	if len(awaited) > 0 {
+		wait.For, wait.People = demes.MoveWaitsForMembers, new(awaited[:min(len(awaited), maxNamed)])
 	}
 	return wait
 }
@@ -87,7 +98,12 @@ func (m *Mover) otherPeople(chat Chat) (names []string) {
 	return names
 }
 
-func (m *Mover) holdsOnlyVote(chat Chat) bool {
-	isOtherVoter := func(one demes.MemberView) bool { return one.Council && one.Device != m.cfg.Me.Device.String() }
-	return !slices.ContainsFunc(chat.Members, isOtherVoter)
+// successorIn returns the new device as a member of a chat, or nil.
+func (m *Mover) successorIn(chat Chat) *demes.MemberView {
+	now, _ := m.snapshot()
+	at := slices.IndexFunc(chat.Members, func(one demes.MemberView) bool { return one.Device == now.To.String() })
+	if at < 0 {
+		return nil
+	}
+	return &chat.Members[at]
 }

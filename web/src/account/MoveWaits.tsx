@@ -10,6 +10,7 @@ type Wait = NonNullable<Move['waits']>[number]
 function reasonOf(wait: Wait): string {
   switch (wait.for) {
     case 'space': return t('the new phone needs more free space')
+    case 'mailbox': return t('a browser needs a server in this chat: add one on the old device')
     case 'history': return t('not complete on the new phone yet')
     case 'files': return t('files left to copy: {n}', { n: wait.files ?? 0 })
     case 'unsent': return t('something isn’t sent yet')
