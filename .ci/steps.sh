@@ -98,7 +98,7 @@ step_race() {
   need tools last_release relay
   # Left out: what has one goroutine (the packages that docs/packages.md calls pure, and the
   # simulator), and tests whose work is done by other programs.
-  local features='internal/feature/(featuretest|mailbox|imports|linkpreview)$' # their tests have virtual time
+  local features='internal/(courier|feature/(featuretest|imports|linkpreview))$' # their tests have virtual time
   race_test race $(packages_but "$(pure)|$features|internal/sim|internal/compat|internal/repotest|release/manual|docs/models|test|internal/node|internal/cli|internal/daemon|internal/platform/desktop") ./mls/interop
   # One thread each: the detector itself can abort in tests with virtual time, probably only with more threads.
   # The longest come first, so that none runs alone at the end. Package modeltest would add a minute and a half.
@@ -192,8 +192,8 @@ packages_but() { # packages_but PATTERN
 }
 
 # pure prints a pattern for the packages that docs/packages.md calls pure. It also matches
-# the folders below them, so it leaves out the two that have impure ones there.
-pure() { awk '$2 == "pure" && $1 != "." && $1 != "internal/feature" { print $1 }' docs/packages.md | any_of; }
+# the folders below them, so it leaves out the root.
+pure() { awk '$2 == "pure" && $1 != "." { print $1 }' docs/packages.md | any_of; }
 
 # with_long_tests reads packages, and lists the folders of those whose tests look at DEMES_LONG. It fails if there are none.
 with_long_tests() {

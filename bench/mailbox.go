@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/nostr/relay"
 )
 
 // withMailbox gives each started chat a mailbox, so that its voters sign the log.

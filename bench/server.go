@@ -12,8 +12,8 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/nostr/nip01"
 )
 
 const (

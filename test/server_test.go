@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
-	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/nostr/relay"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 // withEachRelay runs a test with a relay that others wrote, and with that of a server.

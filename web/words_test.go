@@ -28,7 +28,7 @@ var shownFields = []string{
 	"/internal/api/problem.Problem.Title", "/internal/api/problem.Problem.Detail",
 	".ProblemOf.title", ".ProblemOf.detail", "/internal/api/problem.Problem.CodedDetail",
 	".Attempt.CodedResult", ".JoinView.CodedWaits", ".ChatView.CodedWaiting", ".RelayView.CodedDetail",
-	"/internal/feature/mailbox/nostr.relayError.detail", "/internal/feature/mailbox/nostr.RelayState.Detail",
+	"/internal/nostr.relayError.detail", "/internal/nostr.RelayState.Detail",
 }
 
 // values are no words to translate: what came from outside, the name of a field of the API, and a size.

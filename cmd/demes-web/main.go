@@ -21,7 +21,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/demes-chat/demes/internal/feature/server/relay"
+	"github.com/demes-chat/demes/internal/nostr/relay"
 	"github.com/demes-chat/demes/internal/webapp/static"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/notify/push"
+	"github.com/demes-chat/demes/internal/push"
 )
 
 // PushView says which browsers get notifications through their push service.

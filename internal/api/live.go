@@ -19,7 +19,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/api/site"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/live"
+	"github.com/demes-chat/demes/internal/view/live"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
-	"github.com/demes-chat/demes/internal/notify/push"
-	"github.com/demes-chat/demes/internal/notify/push/pushtest"
+	"github.com/demes-chat/demes/internal/push"
+	"github.com/demes-chat/demes/internal/push/pushtest"
 )
 
 const (

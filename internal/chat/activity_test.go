@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/miniapp/updates"
+	"github.com/demes-chat/demes/internal/chat/feature/miniapp/updates"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"

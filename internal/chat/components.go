@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/elections"
 	"github.com/demes-chat/demes/internal/chat/fanout"
+	"github.com/demes-chat/demes/internal/chat/feature/all"
 	"github.com/demes-chat/demes/internal/chat/heartbeat"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/hosting"
@@ -26,7 +27,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/chat/voting"
-	"github.com/demes-chat/demes/internal/feature/all"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/nostr"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 const relayURL = "wss://one.example"
@@ -25,7 +25,7 @@ func withRelay(t *testing.T, test func(s *scene, relay *relaytest.Relay, canMail
 	var relay *relaytest.Relay
 	network := relaytest.NewNetwork()
 	canMail := func(c *node.Config) {
-		c.Mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: network.Dial}, Suggested: []string{relayURL}}
+		c.Mail = courier.Options{Possible: true, Client: nostr.Config{Dial: network.Dial}, Suggested: []string{relayURL}}
 	}
 	inScene(t, func(_ *testing.T, s *scene) {
 		relay = network.Add(relayURL)
@@ -218,7 +218,7 @@ func TestTheDoctorAcceptsADeadRelayWhileASpareWorks(t *testing.T) {
 		spare.SetDown(true)
 		s.wantShown("node doctor", "choose others", "exit 1")
 	}, func(c *node.Config) {
-		c.Mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: network.Dial}}
+		c.Mail = courier.Options{Possible: true, Client: nostr.Config{Dial: network.Dial}}
 	})
 }
 

@@ -18,8 +18,8 @@ import (
 	"github.com/demes-chat/demes/internal/cli/invitecmd"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/notify/push"
 	"github.com/demes-chat/demes/internal/platform/desktop"
+	"github.com/demes-chat/demes/internal/push"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/feature/server"
+	"github.com/demes-chat/demes/internal/server"
 	"github.com/demes-chat/demes/internal/text/pasted"
 )
 

@@ -15,17 +15,17 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/feature/linkpreview"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/notify/push"
+	"github.com/demes-chat/demes/internal/nostr"
 	"github.com/demes-chat/demes/internal/p2p"
 	"github.com/demes-chat/demes/internal/platform/battery"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/platform/publicnet"
 	"github.com/demes-chat/demes/internal/project"
+	"github.com/demes-chat/demes/internal/push"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/storekey"
 )
@@ -216,8 +216,8 @@ func computerName() string {
 }
 
 // mailOptions returns which relays the node may use.
-func mailOptions(cfg Config, db *store.Store) mailbox.Options {
-	return mailbox.Options{
+func mailOptions(cfg Config, db *store.Store) courier.Options {
+	return courier.Options{
 		Possible:  !cfg.Loopback || cfg.LocalMailboxes,
 		Client:    nostr.Config{Local: cfg.LocalMailboxes, LoopbackOnly: cfg.Loopback, Proxy: publicnet.ProxyFrom(os.Getenv)},
 		Suggested: cfg.SuggestedRelays, CopyID: db.CopyID(),

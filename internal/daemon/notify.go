@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/live"
+	"github.com/demes-chat/demes/internal/view/live"
 )
 
 // notifyRetryDelay is how long no notification is tried after one could not be shown: many computers

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"path/filepath"
 
-	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/p2p/pipe"
+	"github.com/demes-chat/demes/internal/server"
 )
 
 // webServer is the server of demes serve --web. The zero value stands for none.

@@ -5,10 +5,10 @@ import (
 	"context"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/devices"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/nostr"
+	"github.com/demes-chat/demes/internal/profile"
 )
 
 // account returns the state that is needed to manage the user's devices: the profile, device names and revocations.

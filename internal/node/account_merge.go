@@ -7,9 +7,9 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/feature/preferences"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
+	"github.com/demes-chat/demes/internal/profile/preferences"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

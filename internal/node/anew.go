@@ -6,7 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/feature/anew"
+	"github.com/demes-chat/demes/internal/chat/feature/anew"
 )
 
 // StartAnew founds a chat like a group, and invites its people except some. Any member may. The new chat begins with

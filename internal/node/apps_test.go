@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/feature/miniapp/updates"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/feature/miniapp/archive"
-	"github.com/demes-chat/demes/internal/feature/miniapp/updates"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"

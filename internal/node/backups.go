@@ -15,7 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/backup"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
 )
 
 // eventAccount is the live event that makes the UI reload the account.

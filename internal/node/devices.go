@@ -13,7 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/join"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -29,7 +29,7 @@ type Enrolment struct {
 	// ByMail is the user's consent to mailboxes. The request is then also left at the link's relays, and a later call
 	// with the same store continues it.
 	ByMail bool
-	Mail   mailbox.Options
+	Mail   courier.Options
 	Log    *slog.Logger // nil: none
 }
 
@@ -51,7 +51,7 @@ func Enrol(ctx context.Context, e Enrolment) error {
 	if err := profile.CheckEmpty(e.Store); err != nil {
 		return err
 	}
-	mail := mailbox.Open(mailbox.Config{Options: e.Mail, Store: e.Store, Key: key, Wake: func() {}, Log: e.Log})
+	mail := courier.Open(courier.Config{Options: e.Mail, Store: e.Store, Key: key, Wake: func() {}, Log: e.Log})
 	defer mail.Close()
 	if err := e.prepareMail(mail, request, key); err != nil {
 		return err
@@ -84,7 +84,7 @@ func (e *Enrolment) deviceKey() (ed25519.PrivateKey, error) {
 }
 
 // prepareMail persists the user's consent to mailboxes, if it is given, and the key with which this device then asks.
-func (e *Enrolment) prepareMail(mail *mailbox.Mailboxes, request *devices.Request, key ed25519.PrivateKey) error {
+func (e *Enrolment) prepareMail(mail *courier.Mailboxes, request *devices.Request, key ed25519.PrivateKey) error {
 	if e.ByMail {
 		if err := mail.ApplySettings(demes.NetworkChange{Mailboxes: &e.ByMail}, nil); err != nil {
 			return err

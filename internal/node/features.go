@@ -5,14 +5,14 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/feature/export"
 	"github.com/demes-chat/demes/internal/feature/imports"
 	"github.com/demes-chat/demes/internal/feature/linkpreview"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/feature/schedule"
-	"github.com/demes-chat/demes/internal/feature/wake"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/push/wake"
+	"github.com/demes-chat/demes/internal/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -55,7 +55,7 @@ func (n *Node) openFeatures() (err error) {
 	n.waking = wake.Open(wake.Config{
 		Store: n.store, Key: n.me.Key, Browser: n.cfg.Browser, Pusher: n.cfg.Pusher, OnChanged: n.wakeAll, IsFromStranger: n.isFromStranger, Now: n.now, Log: n.log,
 	})
-	n.mail = mailbox.Open(mailbox.Config{
+	n.mail = courier.Open(courier.Config{
 		Options: n.cfg.Mail, Store: n.store, Key: n.me.Key, Wake: n.wakeAll, Log: n.log, Submit: chats.submit, OnRevocations: n.deviceUpdates.HandleJoinRevocations,
 		Resubscribed: n.waking.Changed,
 	})

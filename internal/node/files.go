@@ -19,9 +19,9 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/filetype"
-	"github.com/demes-chat/demes/internal/files/replicate"
-	"github.com/demes-chat/demes/internal/files/thumbnail"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/thumbnail"
+	"github.com/demes-chat/demes/internal/replicate"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
-	"github.com/demes-chat/demes/internal/node/multihop"
+	"github.com/demes-chat/demes/internal/feature/multihop"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

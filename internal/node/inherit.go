@@ -6,7 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -29,7 +29,7 @@ func (cs *chats) inheritMailbox(ctx context.Context, id demes.ChatID, people []d
 func (cs *chats) inheritFrom(ctx context.Context, id, other demes.ChatID) error {
 	relays, spares := cs.mail.RelaysToInherit(other)
 	return cs.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error {
-		if len(mailbox.Chosen(c)) > 0 {
+		if len(courier.Chosen(c)) > 0 {
 			return nil
 		}
 		return c.At(now).Mailbox().SetRelays(relays, spares...)
@@ -46,7 +46,7 @@ func (cs *chats) ensureMailboxFor(ctx context.Context, id demes.ChatID, account 
 		return nil
 	}
 	status, err := readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) (mailboxStatus, error) {
-		return mailboxStatus{isOn: cs.mail.MayUse(mailbox.Chosen(c)), wasOn: c.Mailbox().Version() > 0, mayChange: c.Mailbox().MaySetRelays()}, nil
+		return mailboxStatus{isOn: cs.mail.MayUse(courier.Chosen(c)), wasOn: c.Mailbox().Version() > 0, mayChange: c.Mailbox().MaySetRelays()}, nil
 	})
 	if err != nil || status.isOn {
 		return err

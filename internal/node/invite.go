@@ -9,7 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/outbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/wire"
@@ -146,7 +146,7 @@ func (cs *chats) InviteAgain(ctx context.Context, id demes.ChatID, old string) (
 // expiry in Unix ms.
 func (s *services) buildLink(c *chat.Chat, secret []byte, notAfter int64) *wire.Link {
 	contacts := s.guestContacts(c, maxLinkContacts)
-	if relays := mailbox.Chosen(c); s.mail.MayUse(relays) {
+	if relays := courier.Chosen(c); s.mail.MayUse(relays) {
 		contacts[0].Relays = relays
 	}
 	if hasForeignServer(c, contacts[0].GetRelays()) {
@@ -175,7 +175,7 @@ func (s *services) linkContacts(c *chat.Chat, limit int) []*wire.Contact {
 	}
 	// By mail, a joiner believes only the devices that are listed, and waits for the voters.
 	var voters []demes.DeviceID
-	if len(mailbox.Chosen(c)) > 0 {
+	if len(courier.Chosen(c)) > 0 {
 		voters = c.Facts().State().Council
 	}
 	for _, d := range voters {

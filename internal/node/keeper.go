@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/storekey"
 )
 

@@ -14,11 +14,11 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/fanout"
 	"github.com/demes-chat/demes/internal/feature/miniapp/archive"
-	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/replicate"
+	"github.com/demes-chat/demes/internal/view/live"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

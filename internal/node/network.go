@@ -8,10 +8,10 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/multihop"
 	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/move"
-	"github.com/demes-chat/demes/internal/node/multihop"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

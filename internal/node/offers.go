@@ -10,8 +10,8 @@ import (
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/invites"
-	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

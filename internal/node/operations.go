@@ -9,7 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/node/multihop"
+	"github.com/demes-chat/demes/internal/feature/multihop"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/feature"
+	"github.com/demes-chat/demes/internal/chat/feature"
 )
 
 // Choose votes for an option of the poll in a message, or retracts the vote.

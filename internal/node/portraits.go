@@ -5,7 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/picture"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
 )
 
 // Each chat compares the user's picture with the one that it has of them, and the newer one

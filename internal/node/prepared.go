@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/prepared"
 	"github.com/demes-chat/demes/internal/node/servers"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/view/live"
 )
 
 func TestAMessageThatSettlesChangesTheUnreadCountOnce(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature"
+	"github.com/demes-chat/demes/internal/chat/feature"
 )
 
 // goneAfter is how long a device has not been seen when users are no longer sent to its owner.

@@ -8,7 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 )
 
-// Server is the web server of a keeper; see package feature/server.
+// Server is the web server of a keeper; see internal/server.
 type Server interface {
 	// Offer returns what the members are told of it.
 	Offer() session.Server

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/nostr"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -36,7 +36,7 @@ func withRelay(suggested string, dials *atomic.Int64) func(*node.Config) {
 		return relays.Dial(ctx, network, address)
 	}
 	return func(cfg *node.Config) {
-		cfg.Mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: dial}, Suggested: []string{suggested}}
+		cfg.Mail = courier.Options{Possible: true, Client: nostr.Config{Dial: dial}, Suggested: []string{suggested}}
 	}
 }
 

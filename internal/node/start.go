@@ -14,10 +14,10 @@ import (
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/journey"
 	"github.com/demes-chat/demes/internal/node/links"
-	"github.com/demes-chat/demes/internal/node/live"
-	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/node/servers"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/profile"
+	"github.com/demes-chat/demes/internal/view"
+	"github.com/demes-chat/demes/internal/view/live"
 )
 
 // New starts a node: it opens the profile in cfg.Store, loads the profile's chats, and connects to the network.

@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/files/picture"
-	"github.com/demes-chat/demes/internal/files/thumbnail"
+	"github.com/demes-chat/demes/internal/node/thumbnail"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/view"
 )
 
 func TestAStarredAlbumCountsItsFiles(t *testing.T) {

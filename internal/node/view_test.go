@@ -15,10 +15,10 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/node/live"
-	"github.com/demes-chat/demes/internal/node/profile"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/text/tokenize"
+	"github.com/demes-chat/demes/internal/view"
+	"github.com/demes-chat/demes/internal/view/live"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/view/live"
 )
 
 // patience is how long a test waits for what mostly takes well under a second. On a busy machine,

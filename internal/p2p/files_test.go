@@ -10,9 +10,9 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/chunks"
-	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/replicate"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 )
 
 // protocolPackages matches the root package, and those of the protocol.
-var protocolPackages = regexp.MustCompile(`^(\.|internal/council|internal/(feature/activity|feature/miniapp/archive|wire|ledger|chat)(/.+)?)$`)
+var protocolPackages = regexp.MustCompile(`^(\.|internal/council|internal/(feature/miniapp/archive|wire|ledger|chat)(/.+)?)$`)
 
 func TestEveryLimitOfTheProtocolIsUsedByATest(t *testing.T) {
 	t.Chdir(root)

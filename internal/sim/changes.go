@@ -5,7 +5,7 @@ import (
 	"reflect"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/memberlog"
+	"github.com/demes-chat/demes/internal/chat/feature/memberlog"
 )
 
 // checkChanges checks the change notices that are shown between the messages. A member who has the whole log shows

@@ -21,8 +21,8 @@ import (
 	"github.com/demes-chat/demes/internal/compat/sample"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/keystore"
+	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/store"
 )
 

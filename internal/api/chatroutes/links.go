@@ -6,7 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/route"
-	"github.com/demes-chat/demes/internal/feature/locations"
+	"github.com/demes-chat/demes/internal/chat/feature/locations"
 	"github.com/demes-chat/demes/internal/node"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/problem"
 	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/chat/feature/linkpreview/card"
 	"github.com/demes-chat/demes/internal/chat/outbox"
-	"github.com/demes-chat/demes/internal/feature/linkpreview/card"
 	"github.com/demes-chat/demes/internal/node"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/activity"
+	"github.com/demes-chat/demes/internal/chat/feature/activity"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -16,8 +16,8 @@ import (
 	"strconv"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/feature/memberlog"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/feature/memberlog"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/storekey"

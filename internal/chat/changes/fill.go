@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/memberlog"
+	"github.com/demes-chat/demes/internal/chat/feature/memberlog"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )

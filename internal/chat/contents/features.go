@@ -5,10 +5,10 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/amends"
+	"github.com/demes-chat/demes/internal/chat/feature"
+	"github.com/demes-chat/demes/internal/chat/feature/all"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/feature"
-	"github.com/demes-chat/demes/internal/feature/all"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"

@@ -3,8 +3,8 @@ package contents
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/amends"
+	"github.com/demes-chat/demes/internal/chat/feature"
 	"github.com/demes-chat/demes/internal/chat/metadata"
-	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
 )

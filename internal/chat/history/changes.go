@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/demes-chat/demes/internal/chat/changes"
-	"github.com/demes-chat/demes/internal/feature/memberlog"
+	"github.com/demes-chat/demes/internal/chat/feature/memberlog"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/storekey"

@@ -3,8 +3,8 @@ package mailbox
 import (
 	"slices"
 
+	"github.com/demes-chat/demes/internal/chat/feature"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/feature"
 	"github.com/demes-chat/demes/internal/chat/outbox"
-	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature"
+	"github.com/demes-chat/demes/internal/chat/feature"
 )
 
 // View is the settled metadata with the unsettled changes applied.

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/feature"
 	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
-	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

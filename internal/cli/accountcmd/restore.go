@@ -19,8 +19,8 @@ import (
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/backup"
-	nodeprofile "github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/keystore"
+	nodeprofile "github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/store"
 )
 

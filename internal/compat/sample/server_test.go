@@ -18,10 +18,10 @@ import (
 	"github.com/demes-chat/demes"
 	chatserver "github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/compat"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
-	"github.com/demes-chat/demes/internal/feature/server"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/nostr"
+	"github.com/demes-chat/demes/internal/server"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -162,7 +162,7 @@ func (w *world) openByMail(name string, s *ownServer) *person {
 
 func (p *person) useOnlyMail(s *ownServer) *person {
 	p.net = transporttest.NewNetwork()
-	p.mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: s.dial}}
+	p.mail = courier.Options{Possible: true, Client: nostr.Config{Dial: s.dial}}
 	return p
 }
 

@@ -14,12 +14,12 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
 	"github.com/demes-chat/demes/internal/compat/sample"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/nostr"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/wire"
@@ -94,7 +94,7 @@ type person struct {
 	name, dir  string
 	key        keystore.KeySource
 	net        *transporttest.Network
-	mail       mailbox.Options
+	mail       courier.Options
 	server     node.Server
 }
 
@@ -113,7 +113,7 @@ func (w *world) unpack(name string) *person {
 		p.key = keystore.Passphrase{Text: sample.Passphrase}
 	}
 	if w.Server != nil { // in this scene, the release could use mailboxes
-		p.mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: dialNothing}}
+		p.mail = courier.Options{Possible: true, Client: nostr.Config{Dial: dialNothing}}
 	}
 	return p
 }

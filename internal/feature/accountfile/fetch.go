@@ -10,8 +10,8 @@ import (
 	"unicode"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/webclient"
+	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/text/pasted"
 	"github.com/demes-chat/demes/internal/wire"
 )

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )

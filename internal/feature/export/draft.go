@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/view"
 )
 
 // Past reads the messages that were imported into a chat.

@@ -19,8 +19,8 @@ import (
 	"github.com/demes-chat/demes/internal/feature/calls/sframe"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/view/live"
 )
 
 // These tests have real nodes, MLS and WebRTC, on the simulated network.

@@ -15,8 +15,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/view/live"
 )
 
 // photo is a PNG of one pixel.

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/nostr"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 func TestAChatKeepsSuggestedRelaysThatAreDownForAMoment(t *testing.T) {
@@ -45,7 +45,7 @@ func TestAChatGetsFiveSuggestedRelaysAndPrefersThoseThatWork(t *testing.T) {
 			suggested = append(suggested, r.URL)
 		}
 		ann := w.Add("Ann", func(c *node.Config) {
-			c.Mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: w.network.Dial}, Suggested: suggested}
+			c.Mail = courier.Options{Possible: true, Client: nostr.Config{Dial: w.network.Dial}, Suggested: suggested}
 		})
 		w.agree(ann, true)
 		v, err := ann.SetMailbox(ctx, ann.Found("Ducks"), nil)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -17,7 +17,7 @@ func TestARepetitionOfFilesShowsNoSignAndDelaysNoNewFile(t *testing.T) {
 		t.Run(fmt.Sprintf("after %d days", days), func(t *testing.T) {
 			atOneRelay(t, func(w *mailWorld, ana, _ *nodetest.Person) {
 				const files, size = 16, 200_000 // more notes than a burst allows
-				ana.Config.Mail.Files = mailbox.FileLimits{Daily: files * size}
+				ana.Config.Mail.Files = courier.FileLimits{Daily: files * size}
 				w.visit(ana, func() {
 					for i := range files {
 						w.shares(ana, fmt.Sprint(i), noise(size))()
@@ -149,7 +149,7 @@ func TestAnAuthorLearnsThatARestoredDeviceHasAnOldFile(t *testing.T) {
 func TestRequestsForAFileThatNobodyPostsEnd(t *testing.T) {
 	longtest.Only(t)
 	atOneRelay(t, func(w *mailWorld, ana, ben *nodetest.Person) {
-		ana.Config.Mail.Files = mailbox.FileLimits{Daily: 1}
+		ana.Config.Mail.Files = courier.FileLimits{Daily: 1}
 		w.visit(ana, w.shares(ana, "a", noise(100)))
 		w.weekly(26, ben)
 		w.visit(ben, w.waits(ben, "a", demes.WaitsForMailbox))

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 func noise(size int) []byte {
@@ -244,7 +244,7 @@ func TestFilesKeepToTheDailyBudgetAndTextsGoFirst(t *testing.T) {
 	longtest.OrRace(t)
 	inPair(t, func(w *mailWorld, ana, ben *nodetest.Person) {
 		const fit = 10 // more notes than a burst allows
-		ana.Config.Mail.Files = mailbox.FileLimits{Daily: fit * demes.MaxMailedFile}
+		ana.Config.Mail.Files = courier.FileLimits{Daily: fit * demes.MaxMailedFile}
 		time.Sleep(time.Until(time.Now().Truncate(day).Add(day)))
 		content, last := noise(demes.MaxMailedFile), "0" // the newest go first
 		w.visit(ana, func() {

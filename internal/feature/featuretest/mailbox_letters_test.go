@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 func TestTwoWhoAreNeverOnlineTogetherReachOneHead(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/nostr/nip01"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 // partAtRelay is a little more than a whole part takes at a relay, in bytes.
@@ -94,7 +94,7 @@ func TestAGuestGetsEarlierFilesWithTheirMessages(t *testing.T) {
 func TestSmallAndNewFilesGoFirstAndTheRestSaysWhen(t *testing.T) {
 	longtest.OrRace(t)
 	atOneRelay(t, func(w *mailWorld, ana, ben *nodetest.Person) {
-		ana.Config.Mail.Files = mailbox.FileLimits{Daily: 300_000}
+		ana.Config.Mail.Files = courier.FileLimits{Daily: 300_000}
 		w.setDown(true)
 		w.visit(ana, w.shares(ana, "older", noise(200_000)), pause(time.Second), w.shares(ana, "newer", noise(200_000)),
 			pause(time.Second), w.shares(ana, "long", noise(300_000)))

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/nostr/nip01"
 )
 
 // withAdmittedGuest runs a test in which Ann has just welcomed Cy, who has not read that.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/notify/push"
-	"github.com/demes-chat/demes/internal/notify/push/pushtest"
+	"github.com/demes-chat/demes/internal/push"
+	"github.com/demes-chat/demes/internal/push/pushtest"
 )
 
 func TestWithoutAServerABrowserIsToldThatNobodyWakesIt(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/nostr"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 const day = 24 * time.Hour
@@ -50,7 +50,7 @@ func (w *mailWorld) undecided(name string) *nodetest.Person {
 }
 
 func (w *mailWorld) withRelays(c *node.Config) {
-	c.Mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: w.network.Dial}, Suggested: []string{w.relays[0].URL, w.relays[1].URL, w.relays[2].URL}}
+	c.Mail = courier.Options{Possible: true, Client: nostr.Config{Dial: w.network.Dial}, Suggested: []string{w.relays[0].URL, w.relays[1].URL, w.relays[2].URL}}
 }
 
 // person starts the node of somebody who has agreed.

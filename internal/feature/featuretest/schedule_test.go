@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/preferences"
 	"github.com/demes-chat/demes/internal/feature/schedule"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/profile/preferences"
 )
 
 type scheduleWorld struct {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/view"
 )
 
 // PastCursor is set in a gallery's cursor once that has reached the imports. The other bits are the key of a row,

@@ -8,7 +8,7 @@ import (
 	"sort"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/view"
 )
 
 // past is all readable imports of a chat as one list of messages (spec/formats.md#the-past).

@@ -11,8 +11,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/text/tokenize"
+	"github.com/demes-chat/demes/internal/view"
 )
 
 const (

@@ -14,11 +14,11 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/feature"
+	"github.com/demes-chat/demes/internal/chat/feature"
 	"github.com/demes-chat/demes/internal/feature/miniapp/archive"
 	"github.com/demes-chat/demes/internal/feature/miniapp/realtime"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/feature/miniapp/realtime"
-	"github.com/demes-chat/demes/internal/node/multihop"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/feature/multihop"
+	"github.com/demes-chat/demes/internal/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

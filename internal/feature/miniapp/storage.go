@@ -8,8 +8,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/view"
 )
 
 // Storage quotas of a mini app per device, in bytes. Each store is rewritten entirely when it changes.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/feature/preferences"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/profile/preferences"
+	"github.com/demes-chat/demes/internal/view"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/feature/preferences"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/profile/preferences"
+	"github.com/demes-chat/demes/internal/view"
 )
 
 // The user's devices sync their preferences only while they are connected to each other, and a backup has stale

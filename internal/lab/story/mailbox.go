@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/nostr/relay"
 )
 
 func neverTogether(p *player) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/nostr/relay"
 )
 
 // meetOnce follows the table of visits in docs/guide.md#when-nobody-is-online-together.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/join"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/demes-chat/demes/internal/feature/accountfile"
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/node/join"
-	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/webclient"
+	"github.com/demes-chat/demes/internal/profile"
 )
 
 // Restore replaces the profile's account, effective at the next start. The new account comes from a device pairing

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 // An outing is one entry of an agenda: after a pause, some people open DeMes together.

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
-	"github.com/demes-chat/demes/internal/feature/server"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/nostr"
+	"github.com/demes-chat/demes/internal/server"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -130,8 +130,8 @@ func (d *device) open() error {
 	return n.ChangeNetworkSettings(ctx, demes.NetworkChange{Mailboxes: new(d.allowsPublicRelays())})
 }
 
-func (d *device) mailOptions() mailbox.Options {
-	return mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits}
+func (d *device) mailOptions() courier.Options {
+	return courier.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits}
 }
 
 // firstName returns the name for the first start. Later ones keep the stored name.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/notify/push/pushtest"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/push/pushtest"
 )
 
 // familyWorld is a dense world of browsers around a server (docs/testing.md#families). A page is closed, except while

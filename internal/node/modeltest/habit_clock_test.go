@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 // withDates runs a story of two people who never meet. Only the story judges it.

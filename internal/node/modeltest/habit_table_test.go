@@ -13,7 +13,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/wording"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 // TestMeasureHabits prints the table of docs/benchmarks.md#unlike-habits. It is a benchmark, but only tests can have

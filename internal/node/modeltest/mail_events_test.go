@@ -8,7 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/recovery"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 )
 
 // mailEvents has what happens in a mail world besides everyday visits, by the name that the trace shows. An event

@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 // scaledFileLimits let a file have two parts, which take two days.
-var scaledFileLimits = mailbox.FileLimits{MaxFile: chunks.Size + 64<<10, Daily: chunks.Size + 32<<10}
+var scaledFileLimits = courier.FileLimits{MaxFile: chunks.Size + 64<<10, Daily: chunks.Size + 32<<10}
 
 // sendLargeFiles has somebody send the largest file that a mailbox carries, and one above that. It happens once in a
 // world, because each reader fetches the file.

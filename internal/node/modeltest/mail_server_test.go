@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/server"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

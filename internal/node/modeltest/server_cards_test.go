@@ -18,7 +18,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/notify/push/pushtest"
+	"github.com/demes-chat/demes/internal/push/pushtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/notify/push"
-	"github.com/demes-chat/demes/internal/notify/push/pushtest"
+	"github.com/demes-chat/demes/internal/push"
+	"github.com/demes-chat/demes/internal/push/pushtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

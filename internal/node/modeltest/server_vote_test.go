@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/nostr"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -31,7 +31,7 @@ func (f *family) addLaptop(phone *resident) *resident {
 			}
 			return phone.ConfirmDevice(ctx, v.Pending.Code)
 		}
-		mail := mailbox.Options{Possible: true, Client: nostr.Config{Dial: laptop.dialRelay}}
+		mail := courier.Options{Possible: true, Client: nostr.Config{Dial: laptop.dialRelay}}
 		return node.Enrol(ctx, node.Enrolment{Store: profile, Link: link, OpenTransport: laptop.openTransport, Pause: confirm, ByMail: true, Mail: mail})
 	}))
 	laptop.start()

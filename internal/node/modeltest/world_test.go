@@ -20,9 +20,9 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/nostr/relaytest"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -42,7 +42,7 @@ type world struct {
 	network    *transporttest.Network
 	relays     *relaytest.Network
 	suggested  []string // the relays of a new mailbox
-	fileLimits mailbox.FileLimits
+	fileLimits courier.FileLimits
 	hasNoFiles bool       // nodes start without a drive, whose timers no lid stops
 	partBytes  int        // see node.Config.MailPartBytes
 	mail       *mailWorld // nil: devices that are online together connect

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/profile"
 )
 
 func TestABrowserNeedsAMailboxInAChatWithOthers(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/imports"
 	"github.com/demes-chat/demes/internal/feature/schedule"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

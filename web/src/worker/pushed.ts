@@ -1,4 +1,4 @@
-/** What the node pushes: `notification` in internal/notify/push. */
+/** What the node pushes: `notification` in internal/push. */
 export interface Pushed {
   chat?: string
   title?: string

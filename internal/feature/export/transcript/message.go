@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/feature/activity"
+	"github.com/demes-chat/demes/internal/chat/feature/activity"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
