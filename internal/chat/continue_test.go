@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
@@ -268,7 +269,7 @@ func TestALineThatNobodyCanEnter(t *testing.T) {
 	if err := liar.tells(by, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}}}}); err != nil {
 		t.Fatal(err)
 	}
-	by.chat.recovery.StartMove(lines.LineNumber(raw))
+	by.chat.recovery.StartMove(lines.LineNumber(raw), rollback.Permit{})
 	r.run(1_000)
 	if by.chat.facts.FatalError() != nil || by.chat.facts.State().Head.Line != line {
 		t.Errorf("it is in line %d, want %d; trouble: %v", by.chat.facts.State().Head.Line, line, by.chat.facts.FatalError())
@@ -285,7 +286,7 @@ func TestAMoveInVainEnds(t *testing.T) {
 	if err := r.guests[1].tells(by, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}}}}); err != nil {
 		t.Fatal(err)
 	}
-	by.chat.recovery.StartMove(lines.LineNumber(raw))
+	by.chat.recovery.StartMove(lines.LineNumber(raw), rollback.Permit{})
 	r.run(1_000)
 	if !by.chat.facts.Moving() {
 		t.Fatal("it does not wait for the log")

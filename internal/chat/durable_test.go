@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/replication"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/journal"
@@ -179,7 +180,7 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.facts.Lines().Add(begun) // this device goes to a line that begins at the end
-	c.recovery.StartMove(begun.Line)
+	c.recovery.StartMove(begun.Line, rollback.Permit{})
 	c.owner.Connect(from)
 	at := c.facts.State().Head.Index + 1
 	serve := func(lie bool) (taken int, most int) {
@@ -237,7 +238,7 @@ func TestWhoWentAnotherWayIsNotAskedAllTheTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.facts.Lines().Add(begun)
-	c.recovery.StartMove(begun.Line)
+	c.recovery.StartMove(begun.Line, rollback.Permit{})
 	c.owner.Connect(from)
 	const elsewhere = 77
 	asked, at := 0, c.facts.State().Head.Index+1

@@ -68,7 +68,13 @@ func (mv *mover) continueMove() {
 			continue
 		}
 		hash, here := mv.snapshots.HashAt(next.Base.Index)
-		if common := mv.gate.Limit(mv.snapshots.BeforeLie()); (!here || hash != next.Base.Hash) && mv.facts.State().Head.Index > common {
+		logMatches := here && hash == next.Base.Hash
+		common, err := mv.gate.Limit(mv.snapshots.BeforeLie(), g.Permit())
+		if err != nil {
+			mv.status.Halt(err)
+			return
+		}
+		if !logMatches && mv.facts.State().Head.Index > common {
 			// The local log has diverged: roll back and adopt the order that the line continues. If it has diverged before
 			// the limit, the move fails, and the user is asked about entering again.
 			if err := mv.rollBack(common); err != nil {
@@ -91,7 +97,6 @@ func (mv *mover) continueMove() {
 			return
 		}
 		begun := mv.facts.Lines().Known[at]
-		logMatches := here && hash == next.Base.Hash
 		predatesLine := begun != nil && next.Base.Index < begun.Base.Index
 		if !logMatches || predatesLine {
 			g.AbortMove()
@@ -113,11 +118,16 @@ func (mv *mover) continueMove() {
 // mayRollBack reports whether the move may roll the log back to an index, and otherwise cancels it. A change may have
 // settled since the move was decided.
 func (mv *mover) mayRollBack(to uint64) bool {
-	isAllowed := mv.gate.Limit(to) == to
-	if !isAllowed {
-		mv.recovery.CancelMove()
+	limit, err := mv.gate.Limit(to, mv.recovery.Permit())
+	if err != nil {
+		mv.status.Halt(err)
+		return false
 	}
-	return isAllowed
+	if limit != to {
+		mv.recovery.CancelMove()
+		return false
+	}
+	return true
 }
 
 // enter switches this device to the given fork of the chat's log, which has its own Raft group. The local log must
@@ -193,12 +203,17 @@ func (mv *mover) leaveOtherOrder() {
 // the two part is unknown, so it first tries whether that is after the last change that the gate protects.
 func (mv *mover) rollBackDivergence() (refused *rollback.Proposal) {
 	back, end := mv.audit.PlanRollback(mv.snapshots.Before)
-	undone := mv.gate.ChangesAfter(back)
+	undone, err := mv.gate.ChangesAfter(back)
+	if err != nil {
+		mv.status.Halt(err)
+		return nil
+	}
 	if len(undone) > 0 && undone[len(undone)-1].Index < end {
 		back, undone = undone[len(undone)-1].Index, nil
 	}
 	p := mv.gate.CarryOver(rollback.Proposal{Line: mv.facts.State().Head.Line, With: mv.hosts.Followers(), Undone: undone})
-	isAllowed := mv.gate.Allows(p, 0)
+	mv.gate.RecordFollowers(p)
+	_, isAllowed := mv.gate.Allows(p, 0)
 	if isAllowed || mv.hosts.Raft().Group() != nil {
 		mv.voting.LeaveLine(mv.facts.State().Head.Line) // it voted for the host's order, which its log does not match
 		mv.voting.EnterLine(nil, false)
@@ -225,9 +240,15 @@ func (mv *mover) rollBackDivergence() (refused *rollback.Proposal) {
 // leaveOutrankedOrder rolls the log back to its fork with an order that a letter has proven to be higher, or returns the
 // proposal that needs the user.
 func (mv *mover) leaveOutrankedOrder(winner *proof.Winner) (refused *rollback.Proposal) {
-	undone := rollback.Missing(mv.gate.ChangesAfter(winner.Fork), winner.Changes)
+	changes, err := mv.gate.ChangesAfter(winner.Fork)
+	if err != nil {
+		mv.status.Halt(err)
+		return nil
+	}
+	undone := rollback.Missing(changes, winner.Changes)
 	p := rollback.Proposal{Line: mv.facts.State().Head.Line, With: winner.With, Undone: undone}
-	if !mv.gate.Allows(p, 0) {
+	mv.gate.RecordFollowers(p)
+	if _, isAllowed := mv.gate.Allows(p, 0); !isAllowed {
 		return &p
 	}
 	mv.gate.Close()

@@ -30,7 +30,12 @@ func (c *Chat) HandleVisitResponse(now demes.Now, from demes.DeviceID, answer *w
 	if err != nil || next.facts.Phase() != demes.PhaseLive && next.facts.Phase() != demes.PhaseLobby {
 		return nil
 	}
-	undone := slices.DeleteFunc(slices.Clone(c.gate.ChangesAfter(c.agreedUpTo(next))), func(change rollback.Change) bool {
+	changes, err := c.gate.ChangesAfter(c.agreedUpTo(next))
+	if err != nil {
+		c.status.Halt(err)
+		return nil
+	}
+	undone := slices.DeleteFunc(slices.Clone(changes), func(change rollback.Change) bool {
 		return change.HoldsIn(next.facts.State())
 	})
 	if !c.recovery.MayEnter(welcome, c.grantsMore(next, from) || c.breaksOwnLog(next), undone) {

@@ -87,23 +87,23 @@ type provenPart struct {
 // replay applies a branch to the state at its fork, as far as it is proven. So the result depends on the branch alone,
 // and not on whom this device knows.
 func (p *Proofs) replay(b *branch, atFork *ledger.State) (proven provenPart) {
-	acks, state, found := b.evidence.signatures(), atFork.Clone(), rollback.NewCollector(atFork)
+	acks, state := b.evidence.signatures(), atFork.Clone()
 	for _, s := range b.steps {
 		entry, voters := p.entryOf(s, state), state.Council
 		if !council.Proves(voters, acks, s.head.Index) || wire.IsResigned(s.record) {
 			break
 		}
-		outcome, void := state.Apply(entry)
+		before := rollback.Baseline(state, entry.Event)
+		outcome, _ := state.Apply(entry)
 		if outcome != ledger.Consumed {
 			break
 		}
-		found.Add(new(session.EntryOf(state, entry, void)))
+		proven.changes = append(proven.changes, rollback.Between(before, state, entry.Event)...)
 		proven.Term, proven.Head = state.Term, s.head
 		if !slices.Equal(voters, state.Council) && council.Succeeds(atFork.Council, state.Council, acks, s.head.Index) {
 			proven.HasSuccessors = true
 		}
 	}
-	proven.changes = found.Changes
 	return proven
 }
 

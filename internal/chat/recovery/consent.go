@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 
@@ -22,15 +23,49 @@ func (r *Recovery) newQuestion(p rollback.Proposal) question {
 	view := r.newStepView(demes.ApartConfirm, p.With...)
 	identity := fmt.Append(nil, p.Line, p.With)
 	for _, c := range p.Undone {
-		view.Undone = append(view.Undone, c.View)
-		identity = fmt.Append(identity, c.Index, c.Device)
+		identity = fmt.Append(identity, c.Index, c.Of.Device)
 	}
 	view.Question = demes.Sum(identity).String()
-	view.Undone = r.roster.MaskBlockedNames(view.Undone)
+	view.Undone = r.roster.MaskBlockedNames(viewsOf(p.Undone))
 	for _, d := range p.Overruled {
 		view.Overruled = append(view.Overruled, *r.roster.PeerView(d))
 	}
 	return question{p, view}
+}
+
+// viewsOf returns the lines by which a question names changes. A person who was removed with several devices has one.
+func viewsOf(changes []rollback.Change) (views []demes.ChangeView) {
+	type removal struct {
+		index  uint64
+		person demes.AccountID
+	}
+	isNamed := map[removal]bool{}
+	for _, c := range changes {
+		if c.Kind == demes.ChangeRemoved {
+			one := removal{c.Index, c.Of.Account}
+			if isNamed[one] {
+				continue
+			}
+			isNamed[one] = true
+		}
+		views = append(views, demes.ChangeView{
+			ID: fmt.Sprintf("%d-%d", c.Index, len(views)), At: demes.ChangeTime(c.LogMs),
+			Kind: c.Kind, Member: personOf(c.Of), By: personOf(c.By), Role: c.Role,
+		})
+	}
+	return views
+}
+
+// personOf returns nil for the zero Party.
+func personOf(p rollback.Party) *demes.ChangePerson {
+	if p.Device.IsZero() {
+		return nil
+	}
+	person := &demes.ChangePerson{Name: cmp.Or(p.Name, p.Device.Short()), Device: p.Device.String()}
+	if p.Account != (demes.AccountID{}) {
+		person.Account = p.Account.String()
+	}
+	return person
 }
 
 // askAboutSide records a question about another side, and returns its view.
@@ -63,9 +98,9 @@ func (r *Recovery) dropSideQuestion() {
 }
 
 // undoneByMove returns the changes that a move to a line would take back, as far as the way there is known.
-func (r *Recovery) undoneByMove(line uint64) []rollback.Change {
+func (r *Recovery) undoneByMove(line uint64) ([]rollback.Change, error) {
 	if _, knowsPath := r.facts.Lines().Path(line); !knowsPath {
-		return nil
+		return nil, nil
 	}
 	return r.gate.ChangesAfter(r.facts.Lines().SharedUpTo(line, r.facts.State().Head.Line))
 }

@@ -218,31 +218,59 @@ func (r *Recovery) approachMailedSide() *demes.ApartView {
 		_, knowsPath := r.facts.Lines().Path(s.line)
 		return !knowsPath
 	})
-	highest := r.highestOf(sides, own)
-	if highest == nil || r.isLeaving() {
+	if r.highestOf(sides, own) == nil || r.isLeaving() {
 		return nil
 	}
-	// A side that needs the user must not hide a lower one that does not.
-	to := highest
-	for to != nil && !r.gate.Allows(r.proposalByMail(to, own), to.known.People) {
-		sides = slices.DeleteFunc(sides, func(s *side) bool { return s == to })
-		to = r.highestOf(sides, own)
+	choice, err := r.chooseMailedSide(sides, own)
+	if err != nil {
+		r.status.Halt(err)
+		return nil
 	}
+	to := choice.side
 	switch {
 	case to == nil:
-		return r.askAboutSide(r.proposalByMail(highest, own))
+		return r.askAboutSide(choice.refused)
 	case !r.reaches(to.line): // a state cannot be checked, so entering again needs a link
 		return r.newStepView(demes.ApartAskInvite, to.devices...)
 	case !w.tried:
 		w.tried = true
-		r.StartMove(to.line)
+		r.StartMove(to.line, choice.permit)
 	}
 	return r.newStepView(demes.ApartMoving, to.devices...)
 }
 
+// sideChoice is the highest side that this device may move to without its user.
+type sideChoice struct {
+	side    *side // nil: there is none
+	permit  rollback.Permit
+	refused rollback.Proposal // without a side: the move to the highest one
+}
+
+// chooseMailedSide tries the sides above own, the highest first: one that needs the user must not hide a lower one that
+// does not. It modifies sides.
+func (r *Recovery) chooseMailedSide(sides []*side, own Rank) (choice sideChoice, err error) {
+	highest := r.highestOf(sides, own)
+	for to := highest; to != nil; to = r.highestOf(sides, own) {
+		undone, err := r.undoneByMove(to.line)
+		if err != nil {
+			return sideChoice{}, err
+		}
+		p := r.proposalByMail(to, own, undone)
+		r.gate.RecordFollowers(p)
+		if permit, isAllowed := r.gate.Allows(p, to.known.People); isAllowed {
+			return sideChoice{side: to, permit: permit}, nil
+		}
+		if to == highest {
+			choice.refused = p
+		}
+		sides = slices.DeleteFunc(sides, func(s *side) bool { return s == to })
+	}
+	return choice, nil
+}
+
 // proposalByMail describes the move to a side that letters tell of. own is the rank of this device's side.
-func (r *Recovery) proposalByMail(to *side, own Rank) rollback.Proposal {
-	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: !to.isSafe(own), Undone: r.undoneByMove(to.line)}
+func (r *Recovery) proposalByMail(to *side, own Rank, undone []rollback.Change) rollback.Proposal {
+	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: !to.isSafe(own), Undone: undone}
 	line, all := r.facts.State().Head.Line, r.facts.Lines()
 	isAlone := line != 0 && r.rankOf(line, nil).People < 2
 	if begun := all.Known[line]; isAlone && begun != nil {

@@ -6,14 +6,15 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // StartMove records that this device is switching to another fork of the chat's log, the one with the given ID.
-// The caller performs the switch (spec/log.md#moving).
-func (r *Recovery) StartMove(line uint64) {
-	r.goal, r.moveStartedAt = line, r.facts.Now().Mono
+// The caller performs the switch, and takes back no change that permit does not name (spec/log.md#moving).
+func (r *Recovery) StartMove(line uint64, permit rollback.Permit) {
+	r.goal, r.permit, r.moveStartedAt = line, permit, r.facts.Now().Mono
 	r.status.SetMoving(true)
 	r.out.Notify(session.Notice{Kind: session.NoticeMode})
 }

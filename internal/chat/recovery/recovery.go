@@ -58,6 +58,7 @@ type Recovery struct {
 	reaches    func(line uint64) bool // whether the local log can be moved to a line
 
 	goal          uint64              // the line to move to; valid while Moving
+	permit        rollback.Permit     // of that move
 	moveStartedAt int64               // Mono ms when the goal was chosen
 	triedLine     uint64              // the last keeper's line to which a move has begun
 	starting      *lines.Continuation // the line that this device is about to start, unknown to others yet; nil: none
@@ -178,6 +179,9 @@ func (r *Recovery) hostLostAt() int64 { return cmp.Or(r.hosts.Raft().LostAt(), r
 // Goal returns the ID of the fork of the chat's log that this device is switching to. The result is valid only
 // during a switch.
 func (r *Recovery) Goal() uint64 { return r.goal }
+
+// Permit returns what the move to Goal may take back.
+func (r *Recovery) Permit() rollback.Permit { return r.permit }
 
 // ReviewAt returns the time at which Review must next be called, in monotonic ms, or 0 if there is no need.
 func (r *Recovery) ReviewAt() int64 { return r.reviewAt }

@@ -53,10 +53,17 @@ func (r *Recovery) approachSide(to *side, own Rank) *demes.ApartView {
 		*w = route{since: cmp.Or(w.since, r.facts.Now().Mono), seenAt: r.facts.Now().Mono, line: to.line}
 	}
 	w.host, w.contacts = to.host, r.contactsOf(to, !w.suspect && to.isSafe(own))
-	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: len(w.contacts) == 0, Undone: r.undoneByMove(to.line)}
+	undone, err := r.undoneByMove(to.line)
+	if err != nil {
+		r.status.Halt(err)
+		return nil
+	}
+	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: len(w.contacts) == 0, Undone: undone}
 	p.Undone = append(p.Undone, rollback.Missing(w.undone, p.Undone)...)
 	p = r.gate.CarryOver(p)
-	w.needsConsent = !r.gate.Allows(p, to.known.People)
+	r.gate.RecordFollowers(p)
+	permit, isAllowed := r.gate.Allows(p, to.known.People)
+	w.needsConsent = !isAllowed
 	if w.needsConsent || len(w.contacts) == 0 {
 		w.contacts = to.devices
 	}
@@ -74,7 +81,7 @@ func (r *Recovery) approachSide(to *side, own Rank) *demes.ApartView {
 		w.reentry = nil
 		return r.askAboutSide(p)
 	case byLog && needsMove && r.reaches(to.line):
-		r.StartMove(to.line)
+		r.StartMove(to.line, permit)
 	case r.isLeaving():
 		return nil
 	case r.facts.IsKeeper(): // a keeper has no keys, and cannot be readmitted by itself
@@ -193,7 +200,9 @@ func (r *Recovery) handleReentryResponse(from demes.DeviceID, answer *wire.JoinA
 func (r *Recovery) MayEnter(welcome *Welcome, isSuspect bool, undone []rollback.Change) bool {
 	w := &r.route
 	isSuspect = isSuspect && !welcome.Agreed
-	if !isSuspect && r.gate.Allows(r.gate.CarryOver(rollback.Proposal{Line: w.line, With: w.contacts, Undone: undone}), 0) {
+	p := r.gate.CarryOver(rollback.Proposal{Line: w.line, With: w.contacts, Undone: undone})
+	_, isAllowed := r.gate.Allows(p, 0)
+	if isAllowed && !isSuspect {
 		return true
 	}
 	w.suspect, w.undone, w.reentry, r.reviewedAt = w.suspect || isSuspect, undone, nil, 0

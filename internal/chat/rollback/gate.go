@@ -17,12 +17,9 @@ type Gate struct {
 	peers     *session.Peers
 	stateNear func(index uint64) (*ledger.State, error)
 
-	scan      *Collector // the changes after scanFrom, up to scanEnd; nil: none is cached
-	scanFrom  uint64
-	scanEnd   uint64
+	scan      *scan // nil: none is cached
 	consent   Proposal
 	consents  int
-	allowed   []Change                 // those of the last proposal that was allowed
 	followers map[demes.AccountID]bool // on a keeper: who was seen with the order of the last proposal
 	blockedAt uint64                   // the index of that proposal's first change
 }
@@ -32,34 +29,8 @@ func NewGate(facts *session.Facts, roster *session.Roster, peers *session.Peers,
 	return &Gate{facts: facts, roster: roster, peers: peers, stateNear: stateNear}
 }
 
-// ChangesAfter returns the changes in the stored log after an index, oldest first. The caller must not modify them.
-func (g *Gate) ChangesAfter(index uint64) []Change {
-	if index >= g.facts.Log().Durable() {
-		return nil
-	}
-	if g.scan == nil || index < g.scanFrom {
-		state, err := g.stateNear(index)
-		if err != nil {
-			return nil // the rollback needs that state too, and fails
-		}
-		g.scan, g.scanFrom, g.scanEnd = NewCollector(state), index, state.Head.Index
-	}
-	for g.scanEnd < g.facts.Log().Durable() {
-		entries, _ := g.facts.Store().Settled(g.facts.ChatID(), g.scanEnd+1, wire.MaxBatch) // an error ends the chat
-		if len(entries) == 0 {
-			break
-		}
-		for i := range entries {
-			g.scan.Add(&entries[i])
-		}
-		g.scanEnd = entries[len(entries)-1].Index
-	}
-	first := slices.IndexFunc(g.scan.Changes, func(c Change) bool { return c.Index > index })
-	if first < 0 {
-		return nil
-	}
-	return slices.Clip(g.scan.Changes[first:])
-}
+// Permit names the changes that a rollback may take back. The zero value permits none.
+type Permit struct{ changes []Change }
 
 // CarryOver moves the removals that will be repeated from p.Undone to p.Carried (spec/members.md#removals). Use it only
 // for an order with a host over a link: a host that leaves a removal out is replaced, and a leader by mail is not.
@@ -83,38 +54,40 @@ func (g *Gate) CarryOverAfter(index uint64, p Proposal) Proposal {
 // isRepeated reports whether a change is a removal that this device has stored beside the log, and whose remover's
 // person is online to make it again.
 func (g *Gate) isRepeated(c Change) bool {
-	isStored := func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == c.Device }
-	if c.View.Kind == demes.ChangeRole || !slices.ContainsFunc(g.roster.Excluded().GetRemovals(), isStored) {
+	isStored := func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == c.Of.Device }
+	if c.Kind == demes.ChangeRole || !slices.ContainsFunc(g.roster.Excluded().GetRemovals(), isStored) {
 		return false
 	}
-	remover := cmp.Or(c.View.By, c.View.Member).Account
+	remover := cmp.Or(c.By, c.Of).Account
 	repeats := func(d demes.DeviceID) bool {
-		return g.facts.State().AccountOf(d).String() == remover && !g.roster.IsOut(d)
+		return g.facts.State().AccountOf(d) == remover && !g.roster.IsOut(d)
 	}
 	return repeats(g.facts.Self()) || slices.ContainsFunc(g.peers.ConnectedMembers(), repeats)
 }
 
-// Allows reports whether this device may carry out a proposal now. standing is how many people are known to have the
-// other order, if that is more than its devices show.
-func (g *Gate) Allows(p Proposal, standing int) bool {
+// Allows reports whether this device may carry out a proposal now, and returns the permit for it. standing is how many
+// people are known to have the other order, if that is more than RecordFollowers has seen.
+func (g *Gate) Allows(p Proposal, standing int) (permit Permit, isAllowed bool) {
 	d := Decider{Consent: g.consent, IsKeeper: g.facts.IsKeeper(), Planted: g.facts.Config().Planted}
 	if d.IsKeeper {
-		d.Followers, d.People = max(standing, g.countFollowers(p)), len(g.facts.State().People())
+		d.Followers, d.People = standing, len(g.facts.State().People())
+	}
+	if g.hasFollowersFor(p) {
+		d.Followers = max(standing, len(g.followers))
 	}
 	if !Decide(p, d) {
-		return false
+		return Permit{}, false
 	}
-	g.allowed = slices.Concat(p.Undone, p.Carried)
-	return true
+	return Permit{slices.Concat(p.Undone, p.Carried)}, true
 }
 
-// countFollowers returns how many people were seen with the other order since the same change began to block it. Most
-// people may never be online together.
-func (g *Gate) countFollowers(p Proposal) int {
-	if len(p.Undone) == 0 {
-		return 0
+// RecordFollowers records on a keeper who is seen with the order of a proposal. They add up for as long as the same
+// change blocks it, because most people may never be online together. Call it before Allows.
+func (g *Gate) RecordFollowers(p Proposal) {
+	if !g.facts.IsKeeper() || len(p.Undone) == 0 {
+		return
 	}
-	if g.followers == nil || g.blockedAt != p.Undone[0].Index {
+	if !g.hasFollowersFor(p) {
 		g.followers, g.blockedAt = map[demes.AccountID]bool{}, p.Undone[0].Index
 	}
 	for _, d := range p.With {
@@ -122,15 +95,22 @@ func (g *Gate) countFollowers(p Proposal) int {
 			g.followers[g.facts.State().AccountOf(d)] = true
 		}
 	}
-	return len(g.followers)
 }
 
-// Limit raises the index of a rollback to the last change that no allowed proposal has named.
-func (g *Gate) Limit(to uint64) uint64 {
-	for _, c := range Missing(g.ChangesAfter(to), g.allowed) {
+func (g *Gate) hasFollowersFor(p Proposal) bool {
+	return g.followers != nil && len(p.Undone) > 0 && g.blockedAt == p.Undone[0].Index
+}
+
+// Limit raises the index of a rollback to the last change that a permit does not name.
+func (g *Gate) Limit(to uint64, permit Permit) (uint64, error) {
+	changes, err := g.ChangesAfter(to)
+	if err != nil {
+		return 0, err
+	}
+	for _, c := range Missing(changes, permit.changes) {
 		to = c.Index
 	}
-	return to
+	return to, nil
 }
 
 // Agree records that the user has read a proposal, and agrees.
@@ -146,4 +126,4 @@ func (g *Gate) ConsentCount() int { return g.consents }
 func (g *Gate) Unsettle() { g.scan = nil }
 
 // Close ends the consent, after this device has gone over or the other order is out of sight.
-func (g *Gate) Close() { g.consent, g.allowed, g.followers = Proposal{}, nil, nil }
+func (g *Gate) Close() { g.consent, g.followers = Proposal{}, nil }

@@ -3,8 +3,10 @@
 // Every path that leaves a settled order describes it in a Proposal, and Decide says whether the user has to agree.
 // That keeps promise S13: no removal, revocation or change of role is undone unasked.
 //
-//	changes.go  the changes that S13 protects, and how they are read from a log
-//	gate.go     the changes in this device's log, and the user's consent
+//	changes.go  the changes that S13 protects, and how those of two orders are compared
+//	between.go  finds them as the difference between two states of the ledger, whatever users are shown
+//	scan.go     replays this device's log to find them
+//	gate.go     the user's consent, and the permit for a rollback
 package rollback
 
 import (

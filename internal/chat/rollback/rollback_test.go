@@ -8,13 +8,13 @@ import (
 
 var (
 	bo, cy    = demes.DeviceID{1}, demes.DeviceID{2}
-	removal   = Change{Index: 7, Device: cy, View: demes.ChangeView{Kind: demes.ChangeRemoved}}
+	removal   = Change{Index: 7, Kind: demes.ChangeRemoved, Of: Party{Device: cy}}
 	demotion  = roleChange(8, demes.RoleMember)
 	promotion = roleChange(9, demes.RoleAdmin)
 )
 
 func roleChange(index uint64, role demes.Role) Change {
-	return Change{Index: index, Device: bo, View: demes.ChangeView{Kind: demes.ChangeRole, Member: &demes.ChangePerson{Account: "bo"}, Role: role}}
+	return Change{Index: index, Kind: demes.ChangeRole, Of: Party{Device: bo, Account: demes.AccountID{1}}, Role: role}
 }
 
 func TestDecide(t *testing.T) {
