@@ -19,6 +19,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/proof"
+	"github.com/demes-chat/demes/internal/chat/push"
 	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
@@ -67,8 +68,8 @@ type Chat struct {
 	mailbox     *mailbox.Mailbox
 	servers     *server.Offers
 	announcer   *server.Announcer
-	pushes      *server.Pushes
-	pushNotes   *server.PushNotes
+	pushes      *push.Pushes
+	pushNotes   *push.PushNotes
 	fanout      *fanout.Fanout
 
 	links        *Links
@@ -122,8 +123,8 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 		},
 	})
 	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)
-	c.pushes = server.NewPushes(c.facts, c.roster, c.peers, c.out)
-	c.pushNotes = server.NewPushNotes(c.facts, c.roster, c.peers, c.out, c.servers, c.mailbox)
+	c.pushes = push.NewPushes(c.facts, c.roster, c.peers, c.out)
+	c.pushNotes = push.NewPushNotes(c.facts, c.roster, c.peers, c.out, c.servers, c.mailbox)
 	c.announcer = server.NewAnnouncer(c.facts, c.roster, c.peers, c.pushes)
 	c.fanout = fanout.New(c.facts, c.peers, c.hosts, func(host demes.DeviceID, f *wire.Frame) error { return c.Step(c.facts.Now(), host, f) })
 	c.links = &Links{

@@ -7,16 +7,16 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/policy"
-	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/chat/push"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Pushes returns the pushes that this device sends as the chat's server.
-func (c *Chat) Pushes() *server.Pushes { return c.pushes }
+func (c *Chat) Pushes() *push.Pushes { return c.pushes }
 
 // PushNotes returns what this member tells the chat's server about pushes.
-func (c *Chat) PushNotes() *server.PushNotes { return c.pushNotes }
+func (c *Chat) PushNotes() *push.PushNotes { return c.pushNotes }
 
 // PushBoxes returns the secrets of the boxes that a server reads. An invite's box counts before the invite has settled,
 // which takes a voter, and after it is used up, because its guest may ask again.
@@ -51,7 +51,7 @@ func recordGuest(c *Chat, from demes.DeviceID, box demes.Hash, letter *wire.Lett
 	if err != nil || signer != from {
 		return
 	}
-	guest := server.Guest{Box: box, AnswerKey: demes.Sum(letter.GetAsk().GetKey()), IsBrowser: wire.IsBrowser(body.GetAddresses())}
+	guest := push.Guest{Box: box, AnswerKey: demes.Sum(letter.GetAsk().GetKey()), IsBrowser: wire.IsBrowser(body.GetAddresses())}
 	var awaited []demes.DeviceID
 	sponsor, mayJoin := c.membership.SponsorOf(from, body)
 	if mayJoin {
@@ -129,7 +129,7 @@ func recordForPushes(c *Chat, e *demes.Event) {
 }
 
 // awaitedMembers returns the unlinked browsers that this device waits for.
-func awaitedMembers(c *Chat) server.Awaited {
+func awaitedMembers(c *Chat) push.Awaited {
 	awaited := awaitedVoters(c)
 	if helper := awaitedHelper(c); !helper.IsZero() && !slices.Contains(awaited.Voters, helper) {
 		awaited.Voters = append(awaited.Voters, helper)
@@ -163,19 +163,19 @@ func awaitedHelper(c *Chat) demes.DeviceID {
 const dayMs = 24 * 3_600_000
 
 // awaitedVoters returns the unlinked browsers for whose votes a join or removal waits.
-func awaitedVoters(c *Chat) server.Awaited {
+func awaitedVoters(c *Chat) push.Awaited {
 	if c.facts.Mode() != demes.ModeProvisional || c.hosts.WaitsFor().Needed == 0 {
-		return server.Awaited{}
+		return push.Awaited{}
 	}
 	isForJoin := len(joiningPeople(c)) > 0
 	if !isForJoin && len(removedPeople(c))+len(c.roster.PendingRemovals()) == 0 && !membersChanging(c) {
-		return server.Awaited{}
+		return push.Awaited{}
 	}
 	voters := slices.SortedFunc(slices.Values(slices.Concat(c.hosts.Quorums()...)), demes.DeviceID.Compare) // two, during a move
 	voters = slices.DeleteFunc(slices.Compact(voters), func(d demes.DeviceID) bool {
 		return c.peers.Present(d) || !c.facts.State().Members[d].IsBrowser()
 	})
-	return server.Awaited{Voters: voters, IsForJoin: isForJoin}
+	return push.Awaited{Voters: voters, IsForJoin: isForJoin}
 }
 
 // PreviewAuthors returns the devices whose previews this browser may show, each with the last event that it has of them.

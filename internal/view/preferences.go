@@ -13,7 +13,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/chat/push"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/profile/preferences"
@@ -150,12 +150,12 @@ func (d *chatPrefs) muted() bool {
 }
 
 // Mute returns until when the user wants no notifications for the chat's ordinary messages.
-func (f *Feed) Mute() server.Mute {
+func (f *Feed) Mute() push.Mute {
 	prefs, err := f.Prefs()
-	mute := server.Mute{Until: max(prefs.MutedUntil.UnixMilli(), 0), Stamp: uint64(max(prefs.At.Notify, prefs.At.Muted))}
+	mute := push.Mute{Until: max(prefs.MutedUntil.UnixMilli(), 0), Stamp: uint64(max(prefs.At.Notify, prefs.At.Muted))}
 	wantsAll := prefs.Notify == "" || prefs.Notify == demes.NotifyAll
 	if err != nil || !wantsAll {
-		mute.Until = server.Forever
+		mute.Until = push.Forever
 	}
 	return mute
 }

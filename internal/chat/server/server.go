@@ -1,15 +1,13 @@
 // Package server is a chat's side of its own server: a keeper that also runs a relay (spec/server.md). The keeper
 // offers its mailbox to the members (this file), and an admin decides whether the chat uses it (offers.go).
 // replacement.go says which keeper has taken the place of a lost one.
-// The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go), for a join
-// (push_guests.go), and for a call (ring.go). subscribers.go has whom it can wake, people.go what their
-// people have read and muted, counts.go what is left to count, cards.go what a push says,
-// previews.go the texts that authors seal for it, and results.go what the push services answer. It admits their calls to its relay
-// (callers.go), of which they learn from its offer (call_relays.go).
+// The server admits the members' calls to its relay (callers.go), of which they learn from its offer (call_relays.go).
+// Package push decides whom it wakes.
 package server
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/push"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -26,7 +24,7 @@ type Announcer struct {
 	facts  *session.Facts
 	roster *session.Roster
 	peers  *session.Peers
-	pushes *Pushes
+	pushes *push.Pushes
 
 	access   Access
 	warnings session.ServerWarnings
@@ -36,7 +34,7 @@ type Announcer struct {
 }
 
 // NewAnnouncer returns the announcer of a chat.
-func NewAnnouncer(facts *session.Facts, roster *session.Roster, peers *session.Peers, pushes *Pushes) *Announcer {
+func NewAnnouncer(facts *session.Facts, roster *session.Roster, peers *session.Peers, pushes *push.Pushes) *Announcer {
 	return &Announcer{facts: facts, roster: roster, peers: peers, pushes: pushes}
 }
 
@@ -91,14 +89,14 @@ func generationOf(state *ledger.State) (index uint64) {
 	return index
 }
 
-// SendUpdates sends a new offer to the linked members for whom the pushes have news.
+// SendUpdates sends a new offer to the linked members for whom the pushes have news. The others get one with
+// their next link.
 func (a *Announcer) SendUpdates() {
-	for _, d := range demes.SortedDevices(a.pushes.outdated) {
+	for _, d := range a.pushes.DrainOutdated() {
 		if a.peers.IsConnected(d) {
 			a.SendOffer(d)
 		}
 	}
-	clear(a.pushes.outdated) // the next link brings an offer
 }
 
 // SendOffer sends the offer to a device, if that is a member's. Call it for each Have, which makes up for lost frames.
@@ -111,6 +109,6 @@ func (a *Announcer) SendOffer(to demes.DeviceID) {
 	offer.TakesChats = own.Homes != nil && own.Homes.IsHome(a.facts.ChatID())
 	offer.Room, offer.CertificateEndsMs = roomsToWire[a.warnings.Room], a.warnings.CertificateEnds
 	offer.Calls = a.callRelayFor(to)
-	a.pushes.describe(to, offer)
+	a.pushes.AddToOffer(to, offer)
 	a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: offer}})
 }

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/chat/push"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/push/pushtest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -37,7 +37,7 @@ func (f *family) previewAndClose(r *resident) lockScreen {
 }
 
 // lastCard lets pushAim pass, and returns the last push of that time with the text of its preview.
-func (f *family) lastCard(screen lockScreen) (card server.Card, text string) {
+func (f *family) lastCard(screen lockScreen) (card push.Card, text string) {
 	f.t.Helper()
 	f.pass(pushAim)
 	pushes := screen.Drain()
@@ -220,7 +220,7 @@ func TestATestReportsThePushServicesAnswer(t *testing.T) {
 		}{{http.StatusForbidden, demes.PushRefused}, {http.StatusBadGateway, demes.PushUnreachable}, {http.StatusCreated, demes.PushAccepted}} {
 			cy.Answer(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "Bad\x1bToken", tc.status) })
 			f.must(f.cy.Wake().Test())
-			if card, _ := f.lastCard(cy); card.Step != server.StepTest {
+			if card, _ := f.lastCard(cy); card.Step != push.StepTest {
 				t.Errorf("the push is %+v, want a test", card)
 			}
 			isFailure := tc.want != demes.PushAccepted
@@ -239,9 +239,9 @@ func TestATestReportsThePushServicesAnswer(t *testing.T) {
 
 func TestAPushSaysWhichStepWaits(t *testing.T) {
 	longtest.Only(t)
-	for want, change := range map[server.Step]func(*family){
-		server.StepAwaited: func(f *family) { f.remove(f.ana, f.cy) },
-		server.StepJoin:    func(f *family) { f.askToJoin(f.ana, f.makeLink(f.ana), daily) },
+	for want, change := range map[push.Step]func(*family){
+		push.StepAwaited: func(f *family) { f.remove(f.ana, f.cy) },
+		push.StepJoin:    func(f *family) { f.askToJoin(f.ana, f.makeLink(f.ana), daily) },
 	} {
 		t.Run(string(want), func(t *testing.T) {
 			withFamily(t, func(f *family) {

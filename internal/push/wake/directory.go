@@ -8,7 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/chat/push"
 )
 
 // maxCorrections bounds the corrections in a push, which also has to fit a preview.
@@ -23,13 +23,13 @@ type directory struct {
 
 type listing struct {
 	version       int
-	subscriptions map[demes.DeviceID]server.Lasting
+	subscriptions map[demes.DeviceID]push.Lasting
 
 	resultsVersion int
 	results        map[demes.DeviceID]demes.PushResultView
 
 	revision    int
-	corrections map[demes.DeviceID]server.Correction
+	corrections map[demes.DeviceID]push.Correction
 }
 
 // update copies a chat's subscriptions if they have changed.
@@ -58,10 +58,10 @@ func (dir *directory) update(c *chat.Chat) {
 }
 
 // corrections returns those for a browser's push in a chat: that chat's own, and then the newest of the others.
-func (dir *directory) corrections(d demes.DeviceID, in demes.ChatID) []server.Correction {
+func (dir *directory) corrections(d demes.DeviceID, in demes.ChatID) []push.Correction {
 	dir.mu.Lock()
 	defer dir.mu.Unlock()
-	var own, others []server.Correction
+	var own, others []push.Correction
 	for id, chat := range dir.chats {
 		one, has := chat.corrections[d]
 		switch {
@@ -71,7 +71,7 @@ func (dir *directory) corrections(d demes.DeviceID, in demes.ChatID) []server.Co
 			others = append(others, one)
 		}
 	}
-	slices.SortFunc(others, func(a, b server.Correction) int { return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Chat, b.Chat)) })
+	slices.SortFunc(others, func(a, b push.Correction) int { return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Chat, b.Chat)) })
 	all := append(own, others...)
 	return all[:min(len(all), maxCorrections)]
 }
@@ -114,7 +114,7 @@ func (s *Service) PushServices() (all []demes.PushServiceView) {
 }
 
 // find returns a device's newest subscription, with the people whom it has blocked in any chat.
-func (dir *directory) find(d demes.DeviceID) (found server.Lasting) {
+func (dir *directory) find(d demes.DeviceID) (found push.Lasting) {
 	dir.mu.Lock()
 	defer dir.mu.Unlock()
 	for _, chat := range dir.chats {

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/chat/push"
 )
 
 const (
@@ -30,13 +30,13 @@ type serviceError interface {
 
 // outcome is a finished push that its chat has not heard of yet.
 type outcome struct {
-	wake   server.Wake
-	result server.Result
+	wake   push.Wake
+	result push.Result
 }
 
 // push sends one push, and queues its outcome for the chat.
-func (s *Service) push(id demes.ChatID, wake server.Wake) {
-	result := server.Result{IsAccepted: true}
+func (s *Service) push(id demes.ChatID, wake push.Wake) {
+	result := push.Result{IsAccepted: true}
 	if wake.IsDecoy {
 		time.Sleep(time.Duration(s.lastDuration.Load()))
 	} else {
@@ -48,7 +48,7 @@ func (s *Service) push(id demes.ChatID, wake server.Wake) {
 	s.cfg.OnChanged()
 }
 
-func (s *Service) send(wake server.Wake) server.Result {
+func (s *Service) send(wake push.Wake) push.Result {
 	s.slots <- struct{}{}
 	defer func() { <-s.slots }()
 	to, began := wake.Subscription, time.Now()
@@ -56,9 +56,9 @@ func (s *Service) send(wake server.Wake) server.Result {
 	err := s.cfg.Pusher.Wake(s.ctx, to.GetEndpoint(), to.GetKey(), to.GetP256Dh(), to.GetAuth(), wake.Card.Chat, body)
 	if err == nil {
 		s.lastDuration.Store(int64(min(time.Since(began), closeTimeout)))
-		return server.Result{IsAccepted: true}
+		return push.Result{IsAccepted: true}
 	}
-	result := server.Result{Reason: err.Error()}
+	result := push.Result{Reason: err.Error()}
 	if failure, is := errors.AsType[serviceError](err); is {
 		result.IsGone, result.RetryInMs = failure.IsGone(), failure.RetryIn().Milliseconds()
 	}

@@ -1,7 +1,10 @@
 // Package wake lets a chat's server wake the closed browsers of its members, by Web Push (spec/server.md#pushes).
 //
-// Package chat/server carries the subscriptions, and decides whom to wake. In a browser, this package stores the
-// subscription and the user's choices. On a server, it sends the pushes.
+// Package chat/push carries the subscriptions, and decides whom to wake. Service does the rest, in three roles:
+//
+//   - In a browser, it stores the subscription and the user's choices, and tells each chat which pushes it wants.
+//   - On an author's device, it seals the preview of a message, which only the readers' browsers can open.
+//   - On a server, it sends the pushes, and shares subscriptions and counts between the chats.
 package wake
 
 import (
@@ -18,7 +21,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/chat/push"
 	"github.com/demes-chat/demes/internal/storekey"
 )
 
@@ -158,7 +161,7 @@ func (s *Service) persist(edit func(*state) error) error {
 
 // Prepare calls Resubscribe in a browser. On a server, it gives a chat the outcomes of its pushes. The chat's goroutine
 // calls it before each iteration of its event loop.
-func (s *Service) Prepare(c *chat.Chat, mute server.Mute) {
+func (s *Service) Prepare(c *chat.Chat, mute push.Mute) {
 	if s.cfg.Browser {
 		s.Resubscribe(c, mute)
 		return

@@ -5,7 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/chat/push"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -25,22 +25,22 @@ func (now state) subscription() *wire.Subscription {
 
 // Resubscribe gives a chat this browser's current subscription and the user's mute, and reports whether either has
 // changed. The page may be closed right after a mute, so the chat's goroutine also calls it before it rests.
-func (s *Service) Resubscribe(c *chat.Chat, mute server.Mute) bool {
+func (s *Service) Resubscribe(c *chat.Chat, mute push.Mute) bool {
 	now, pusher := s.current(), c.PushNotes().Pusher()
 	own, isKnown := now.subscription(), slices.Contains(now.Servers, pusher)
-	var wish server.Wish
+	var wish push.Wish
 	switch {
 	case own == nil:
 	case !c.Roster().IsSilent():
-		wish = server.Wish{Subscription: wire.Marshal(own)}
+		wish = push.Wish{Subscription: wire.Marshal(own)}
 		if !isKnown && !pusher.IsZero() {
 			s.addServer(pusher)
 		}
 	case !isKnown || s.cfg.IsFromStranger(c.Facts().ChatID()):
 	case c.Roster().IsBlocked() || s.cfg.Now().Wall < mute.Until: // the server must not take the subscription of another chat
-		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: true}
+		wish = push.Wish{Subscription: wire.Marshal(own), IsLimited: true}
 	case !c.HasMessage():
-		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: true, AwaitsFirst: true}
+		wish = push.Wish{Subscription: wire.Marshal(own), IsLimited: true, AwaitsFirst: true}
 	}
 	if !c.Roster().IsSilent() {
 		wish.Mute = mute

@@ -17,7 +17,7 @@ interface Correction {
   isRead: boolean
 }
 
-/** `Card` in internal/chat/server. Whoever has the subscription can write it, so only a preview is trusted. */
+/** `Card` in internal/chat/push. Whoever has the subscription can write it, so only a preview is trusted. */
 interface Push {
   chat?: string
   from?: string

@@ -1,4 +1,4 @@
-package server
+package push
 
 import (
 	"bytes"
@@ -28,6 +28,12 @@ const maxEarlier = 99
 
 // toldTTL is for how long a step wakes its browser only once, in ms. It outlasts the dispatches that have steps.
 const toldTTL = 183 * 24 * 3_600_000
+
+// Offers is what the chat's servers have offered to this member; see server.Offers.
+type Offers interface {
+	Relay(keeper demes.DeviceID) string
+	IsReplaced(keeper demes.DeviceID) bool
+}
 
 // Wish says which pushes a device wants of a chat's server.
 type Wish struct {
@@ -76,7 +82,7 @@ type PushNotes struct {
 	roster  *session.Roster
 	peers   *session.Peers
 	out     *session.Turn
-	offers  *Offers
+	offers  Offers
 	mailbox *mailbox.Mailbox
 
 	wish     Wish
@@ -93,7 +99,7 @@ type PushNotes struct {
 }
 
 // NewPushNotes returns the push notes of a chat.
-func NewPushNotes(facts *session.Facts, roster *session.Roster, peers *session.Peers, out *session.Turn, o *Offers, m *mailbox.Mailbox) *PushNotes {
+func NewPushNotes(facts *session.Facts, roster *session.Roster, peers *session.Peers, out *session.Turn, o Offers, m *mailbox.Mailbox) *PushNotes {
 	return &PushNotes{facts: facts, roster: roster, peers: peers, out: out, offers: o, mailbox: m, boxes: map[demes.DeviceID]*pushBox{}, held: marks{}}
 }
 
@@ -224,7 +230,8 @@ func (n *PushNotes) Pusher() (found demes.DeviceID) {
 			return d
 		}
 		isOldest := found.IsZero() || keepers[d].SinceIndex < keepers[found].SinceIndex
-		if isOldest && (offer{Relay: relay}).isAmong(n.mailbox.Relays()) {
+		isSameServer := func(url string) bool { return wire.WithoutPass(url) == wire.WithoutPass(relay) }
+		if isOldest && slices.ContainsFunc(n.mailbox.Relays(), isSameServer) {
 			found = d
 		}
 	}

@@ -1,4 +1,4 @@
-package server
+package push
 
 import (
 	"crypto/ecdh"
@@ -55,7 +55,7 @@ func (s *scene) announce(from demes.DeviceID, presence *wire.CallPresence) {
 
 func (s *scene) offerTo(d demes.DeviceID) *wire.ServerOffer {
 	offer := &wire.ServerOffer{}
-	s.describe(d, offer)
+	s.AddToOffer(d, offer)
 	return offer
 }
 

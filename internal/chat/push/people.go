@@ -1,4 +1,4 @@
-package server
+package push
 
 import (
 	"cmp"
@@ -11,7 +11,7 @@ import (
 )
 
 // What a person reads or mutes on one device holds for all their browsers (spec/server.md#a-persons-browsers). This is
-// the server's side, and push_reports.go the member's.
+// the server's side, and reports.go the member's.
 
 // Forever is the end of a mute that has none.
 const Forever = math.MaxInt64

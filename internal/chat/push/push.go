@@ -1,4 +1,25 @@
-package server
+// Package push decides which closed browsers a chat's server wakes, and what each push says (spec/server.md#pushes).
+// Package internal/push/wake sends the pushes.
+//
+// Pushes is the server's side:
+//
+//	push.go         when a push is due
+//	subscribers.go  the browsers that it can wake
+//	people.go       what their people have read and muted
+//	counts.go       the unread messages of each browser
+//	guests.go       pushes for a join
+//	ring.go         pushes for a call
+//	cards.go        the body of a push
+//	wake.go         a push and its result, as the caller sees them
+//
+// PushNotes is a member's side:
+//
+//	notes.go        its subscription, and its messages that need a push
+//	reports.go      what its user has read, muted and deleted
+//
+// Both have a part in previews.go, the texts that authors seal for a push, and in results.go, the responses of the push
+// services.
+package push
 
 import (
 	"bytes"
@@ -284,8 +305,15 @@ func (p *Pushes) DrainWakes() []Wake {
 	return due
 }
 
-// describe adds a device's push box to an offer, with the state of its subscription.
-func (p *Pushes) describe(d demes.DeviceID, offer *wire.ServerOffer) {
+// DrainOutdated returns the members who need a new offer since the last call.
+func (p *Pushes) DrainOutdated() []demes.DeviceID {
+	outdated := demes.SortedDevices(p.outdated)
+	clear(p.outdated)
+	return outdated
+}
+
+// AddToOffer adds a device's push box to an offer, with the state of its subscription.
+func (p *Pushes) AddToOffer(d demes.DeviceID, offer *wire.ServerOffer) {
 	box := p.boxOf(d)
 	offer.PushBox = box[:]
 	offer.PreviewKeys = p.previewKeysFor(d)
