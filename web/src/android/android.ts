@@ -1,14 +1,14 @@
 /** What the page does differently in the Android app: it takes shares, and saves files through the app. */
 import { offerShare } from '../share/offer'
-import type { Session } from '../state/session'
+import type { SessionCore } from '../state/sessionCore'
 import { harmlessFileName } from '../text/harmless'
 import { t } from '../words/words'
 import { readShared, writeChosen } from './chunks'
 import { inApp, Port } from './port'
 
-let app: { port: Port; session: Session } | null = null
+let app: { port: Port; session: SessionCore } | null = null
 
-export function connectToApp(session: Session): void {
+export function connectToApp(session: SessionCore): void {
   if (!inApp()) return
   const port: Port = new Port((values) => takeShare(port, values))
   app = { port, session }

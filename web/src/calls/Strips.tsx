@@ -9,7 +9,8 @@ import { t } from '../words/words'
 import { CallStatus, HangUpButton, MediaButtons } from './Controls'
 import type { OwnCallState } from './ownCall'
 import { SmallTiles } from './Tiles'
-import { RING_BACK, useTone } from './tones'
+import { RING_BACK } from './tones'
+import { useTone } from './useTone'
 import { useCalls, useChat } from './useCalls'
 
 /** After this tab has hung up, the node takes a moment to say that the device has left. */

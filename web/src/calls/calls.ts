@@ -7,7 +7,7 @@ import { type MicrophoneUser, releaseMicrophone, takeMicrophone } from '../files
 import { setAskBeforeLeaving } from '../ui/leaving'
 import { can } from '../state/capabilities'
 import { canPost } from '../state/rights'
-import type { Session } from '../state/session'
+import type { SessionCore } from '../state/sessionCore'
 import type { State } from '../state/state'
 import { storedDevice } from '../state/storage'
 import { callServerOf, leftOutOfCalls } from './browsers'
@@ -40,14 +40,14 @@ export class Calls {
   wanted: string | null = null
   /** The call that the user wants to start although some cannot take part. The page names them first. */
   warning: { chat: string; manner: Manner } | null = null
-  readonly #session: Session
+  readonly #session: SessionCore
   readonly #listeners = new Set<() => void>()
   #call: OwnCall | null = null
   #wantedManner: Manner = 'voice'
   readonly #microphone: MicrophoneUser = {}
   #connected = false
 
-  constructor(session: Session) {
+  constructor(session: SessionCore) {
     this.#session = session
     session.store.subscribe(() => this.#followStore())
     session.onEvent((_, event) => {

@@ -2,7 +2,7 @@
 import type { Caller, CallPicture, CallView } from '../api/calls'
 import { problemOf } from '../api/request'
 import { can } from '../state/capabilities'
-import type { Session } from '../state/session'
+import type { SessionCore } from '../state/sessionCore'
 import { t } from '../words/words'
 import { Feed } from './feed'
 import { Link } from './link'
@@ -51,7 +51,7 @@ export class OwnCall {
   readonly chat: string
   readonly media: OwnMedia
   over = false
-  readonly #session: Session
+  readonly #session: SessionCore
   readonly #views: CallViews
   readonly #onChange: () => void
   readonly #feeds = new Map<string, Feed>()
@@ -74,7 +74,7 @@ export class OwnCall {
   #telling: Promise<unknown> = Promise.resolve()
   #retry: ReturnType<typeof setTimeout> | undefined
 
-  constructor(chat: string, session: Session, views: CallViews, onChange: () => void) {
+  constructor(chat: string, session: SessionCore, views: CallViews, onChange: () => void) {
     this.chat = chat
     this.#session = session
     this.#views = views

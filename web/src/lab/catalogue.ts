@@ -1,5 +1,8 @@
 /** The texts of the lab's page. The stories' are in storyWords.json. */
-import type { Translations } from './words'
+import type { Forms } from '../words/forms'
+
+/** A text in German and Persian, and in English if it has plural forms. */
+export type Translations = readonly [de: Forms, fa: Forms, en?: Forms]
 
 export const catalogue = {
   // The page

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { setLanguage } from '../words/words'
-import { catalogue } from './catalogue'
+import { catalogue, type Translations } from './catalogue'
 import { type Layout, layoutOf } from './layout'
 import type { Member, State } from './state'
 import { keepUnchanged } from './unchanged'
-import { sentenceOf, type Translations } from './words'
+import { sentenceOf } from './words'
 
 afterEach(() => setLanguage('en'))
 

@@ -1,12 +1,8 @@
 /** Translates the lab's page, as ../words/words.ts does the messenger's. Neither bundle has the other's texts. */
-import type { Forms } from '../words/forms'
 import { currentLanguage, fill, formOf, inSentence, locale, type Values } from '../words/words'
-import { catalogue } from './catalogue'
+import { catalogue, type Translations } from './catalogue'
 import type { Step } from './state'
 import storyWords from './storyWords.json'
-
-/** A text in German and Persian, and in English if it has plural forms. */
-export type Translations = readonly [de: Forms, fa: Forms, en?: Forms]
 
 /** The lab's languages, in the order of `Translations`. */
 export const LAB_LANGUAGES = ['de', 'fa', 'en']

@@ -2,7 +2,7 @@
 import type { Chat, HomeServer } from '../api/types'
 import { shared } from '../ui/shared'
 import { usesOwnMailbox } from './mailbox'
-import type { Session } from './session'
+import type { SessionCore } from './sessionCore'
 import type { State } from './state'
 
 /** `cancel` starts no chat. */
@@ -19,7 +19,7 @@ function mayHaveHomeServer(state: State): boolean {
   return Object.values(state.rooms).some(({ chat }) => chat.own_mailbox === true)
 }
 
-export async function loadHomeServer(session: Session): Promise<HomeServer | null> {
+export async function loadHomeServer(session: SessionCore): Promise<HomeServer | null> {
   return mayHaveHomeServer(session.store.get()) ? ((await session.api.homeServer()).server ?? null) : null
 }
 
@@ -35,7 +35,7 @@ export function mayGetHomeServer(state: State, title: string, people: readonly s
 }
 
 /** Asks about the server if the user has not answered yet. Returns false if no chat is to be started. */
-export async function askAboutHomeServer(session: Session): Promise<boolean> {
+export async function askAboutHomeServer(session: SessionCore): Promise<boolean> {
   const server = await loadHomeServer(session).catch(() => null) // creating the chat reports what is wrong
   if (server === null || server.use !== undefined) return true
   const given = await new Promise<HomeAnswer>((answer) => homeQuestion.set({ server, answer }))

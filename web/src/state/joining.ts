@@ -2,7 +2,7 @@
 import type { Api } from '../api/client'
 import { problemOf } from '../api/request'
 import type { Join, JoinTarget, Problem } from '../api/types'
-import type { Session } from './session'
+import type { SessionCore } from './sessionCore'
 import type { State } from './state'
 import type { Store } from './store'
 
@@ -28,7 +28,7 @@ async function follow(store: Store, api: Api, id: string): Promise<string | null
   }
 }
 
-export async function followJoin(session: Session, target: JoinTarget): Promise<string | null> {
+export async function followJoin(session: SessionCore, target: JoinTarget): Promise<string | null> {
   const { store, api } = session
   const asking: Join = { join: '', state: 'connecting', tried: [] }
   store.dispatch({ type: 'join', join: asking })
@@ -55,12 +55,12 @@ function failedUnseen(state: State, changed: Join): Problem | undefined {
   return background && hasFailed(changed) && problem?.code !== 'unknown-join' ? problem : undefined
 }
 
-export async function loadJoins({ store, api }: Session): Promise<void> {
+export async function loadJoins({ store, api }: SessionCore): Promise<void> {
   store.dispatch({ type: 'joins', joins: await api.joins() })
 }
 
 /** Updates the list that a join is in. Only a chat that this device is rejoining has a title. */
-export function joinChanged(session: Session, join: Join): void {
+export function joinChanged(session: SessionCore, join: Join): void {
   const { store, api } = session
   if (join.title !== undefined) return session.inBackground(api.chats().then(({ returning }) => store.dispatch({ type: 'returning', joins: returning })))
   const problem = failedUnseen(store.get(), join)
@@ -69,7 +69,7 @@ export function joinChanged(session: Session, join: Join): void {
 }
 
 /** Stops waiting to join a chat, or dismisses a join that has failed. */
-export function cancelJoin(session: Session, join: string): void {
+export function cancelJoin(session: SessionCore, join: string): void {
   if (session.store.get().join?.join === join) session.stopFollowingJoin()
   void session.attempt(session.api.cancelJoin(join))
 }

@@ -6,7 +6,7 @@ import { t } from '../words/words'
 import { can } from './capabilities'
 import { awaitsPosition } from './messages'
 import { people } from './people'
-import type { Session } from './session'
+import type { SessionCore } from './sessionCore'
 import type { Room, State } from './state'
 
 /** Whether the question about mailboxes is still open on this device. */
@@ -26,13 +26,13 @@ export function usesMailbox({ network }: Pick<State, 'network'>, chat: Chat | un
 /** Whether this device uses the mailbox at the own server of any chat. */
 export const usesOwnMailbox = (state: State) => Object.values(state.rooms).some(({ chat }) => !needsConsent(chat) && usesMailbox(state, chat))
 
-export async function loadNetwork({ store, api }: Session): Promise<NetworkSettings> {
+export async function loadNetwork({ store, api }: SessionCore): Promise<NetworkSettings> {
   const settings = await api.networkSettings()
   store.dispatch({ type: 'network', settings })
   return settings
 }
 
-export async function changeNetwork({ store, api }: Session, change: NetworkChange): Promise<void> {
+export async function changeNetwork({ store, api }: SessionCore, change: NetworkChange): Promise<void> {
   store.dispatch({ type: 'network', settings: await api.changeNetwork(change) })
 }
 
@@ -40,13 +40,13 @@ export async function changeNetwork({ store, api }: Session, change: NetworkChan
 const turningOn = new Map<string, Promise<boolean>>()
 
 /** Turns a chat's mailbox on, if the user may. Returns whether the chat has one. A failure is shown, and stops nothing else. */
-export function turnOn(session: Session, chat: string): Promise<boolean> {
+export function turnOn(session: SessionCore, chat: string): Promise<boolean> {
   const request = turningOn.get(chat) ?? requestMailbox(session, chat).finally(() => turningOn.delete(chat))
   turningOn.set(chat, request)
   return request
 }
 
-async function requestMailbox(session: Session, chat: string): Promise<boolean> {
+async function requestMailbox(session: SessionCore, chat: string): Promise<boolean> {
   try {
     const { relays, may_change: may } = await session.api.mailbox(chat)
     if (relays.length > 0 || !may) return relays.length > 0
@@ -65,7 +65,7 @@ async function requestMailbox(session: Session, chat: string): Promise<boolean> 
 const isAlone = (chat: Chat) => people(chat, chat.me).every((person) => person.you)
 
 /** Gives a chat that was just created with people a mailbox, if the user has agreed to those. */
-export async function turnOnIfNew(session: Session, chat: Chat): Promise<void> {
+export async function turnOnIfNew(session: SessionCore, chat: Chat): Promise<void> {
   if (session.store.get().network?.mailboxes === true && isAlone(chat)) await turnOn(session, chat.id)
 }
 
@@ -73,7 +73,7 @@ export async function turnOnIfNew(session: Session, chat: Chat): Promise<void> {
  * Does what must come before an invite link, which names the chat's relays. Returns false if the user has to be asked first.
  * A chat gets a mailbox unasked only at its first invite: later, off is somebody's choice.
  */
-export async function prepareInvite(session: Session, chat: Chat): Promise<boolean> {
+export async function prepareInvite(session: SessionCore, chat: Chat): Promise<boolean> {
   if (chat.phase !== 'live') return true
   const settings = await loadNetwork(session)
   if (usesMailbox({ network: settings }, chat)) return true

@@ -3,7 +3,7 @@ import { can } from './capabilities'
 import { askAboutHomeServer, mayGetHomeServer, skipsHomeServer } from './homeServer'
 import { turnOnIfNew } from './mailbox'
 import { openOfferFrom } from './offered'
-import type { Session } from './session'
+import type { SessionCore } from './sessionCore'
 
 interface NewChat {
   title: string
@@ -12,7 +12,7 @@ interface NewChat {
 }
 
 /** Creates a chat with its server or mailbox, unless the only person has offered one. Returns whether something is shown. */
-export async function startChat(session: Session, { title, people, history }: NewChat, show: (created: Promise<Chat>) => Promise<boolean>): Promise<boolean> {
+export async function startChat(session: SessionCore, { title, people, history }: NewChat, show: (created: Promise<Chat>) => Promise<boolean>): Promise<boolean> {
   if (title === '' && people?.length === 1 && openOfferFrom(session.store.get(), people[0])) return true
   if (mayGetHomeServer(session.store.get(), title, people ?? []) && !(await askAboutHomeServer(session))) return false
   const created = session.api.createChat(title, people, history, skipsHomeServer.get())

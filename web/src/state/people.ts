@@ -1,6 +1,5 @@
 /** Groups the devices of a chat by person. The API lists devices; the page shows people. */
 import type { Chat, Member, Message, Named } from '../api/types'
-import type { State } from './state'
 
 export interface Person {
   account: string
@@ -47,7 +46,7 @@ export function readers(chat: Pick<Chat, 'members'>): Member[] {
 }
 
 /** The people who share a chat with the user, by name, without those who are in a certain chat or invited to it. */
-export function knownPeople(rooms: State['rooms'], outside?: Chat): Named[] {
+export function knownPeople(rooms: Record<string, { chat: Chat }>, outside?: Chat): Named[] {
   const known = new Map<string, Named>()
   for (const { chat } of Object.values(rooms)) {
     if (chat.phase === 'left' || chat.phase === 'removed') continue

@@ -20,6 +20,7 @@ import { forgetInvite, noteWishes, openFirstChat, openWantedChat } from './openi
 import { Outbox } from './outbox'
 import { Pages } from './pages'
 import { SelectedLoader } from './selectedLoader'
+import type { SessionCore } from './sessionCore'
 import { chatsWithPreviews, renewPreviews } from './previews'
 import { signIn } from './signIn'
 import { chatOf, missingFrom } from './room'
@@ -30,7 +31,7 @@ import { obtainToken } from './token'
 /** How often time limits in the state are checked, such as "is typing". */
 const CLOCK_MS = 1_000
 
-export class Session {
+export class Session implements SessionCore {
   readonly store: Store
   readonly calls: Calls
   #api: Api | null = null

@@ -1,6 +1,6 @@
 /** The pairs of this page in one joining of a call. The page enforces removals here: it keeps only those that the node lists. */
 import type { Caller } from '../../api/calls'
-import type { Session } from '../../state/session'
+import type { SessionCore } from '../../state/sessionCore'
 import { suspectNetwork } from '../../webapp/networkCheck'
 import { Pair } from './pair'
 import type { Tracks } from './round'
@@ -18,7 +18,7 @@ export interface Sending {
 export class Pairs {
   /** By the other side's session. */
   readonly all = new Map<string, Pair>()
-  readonly #session: Session
+  readonly #session: SessionCore
   readonly #chat: string
   readonly #own: string
   readonly #onChange: () => void
@@ -30,7 +30,7 @@ export class Pairs {
   #retry: ReturnType<typeof setTimeout> | undefined
   #isClosed = false
 
-  constructor(session: Session, chat: string, own: string, sending: Sending, onChange: () => void) {
+  constructor(session: SessionCore, chat: string, own: string, sending: Sending, onChange: () => void) {
     this.#session = session
     this.#chat = chat
     this.#own = own
