@@ -170,7 +170,7 @@ func (up *upgrader) upgradeKeys(saved *journal.Saved) error {
 			return err
 		}
 		for i, entry := range entries {
-			if err := snapshots.ReplayInto(up.facts.State(), entries[i:i+1]); err != nil {
+			if err := session.ReplayInto(up.facts.State(), entries[i:i+1]); err != nil {
 				return err
 			}
 			if entry.EndsEpoch() {
@@ -227,7 +227,7 @@ func (up *upgrader) startAtFound() error {
 		return err
 	}
 	found := ledger.New(up.facts.ChatID())
-	if err := snapshots.ReplayInto(found, entries[:1]); err != nil {
+	if err := session.ReplayInto(found, entries[:1]); err != nil {
 		return err
 	}
 	up.snapshots.StartAt(found)

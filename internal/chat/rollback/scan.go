@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/demes-chat/demes/internal/chat/snapshots"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -76,7 +76,7 @@ func (g *Gate) scanEntry(entry journal.Entry) (err error) {
 	}
 	before := Baseline(s.state, entry.Event)
 	if entry.Line == s.state.Head.Line {
-		err = snapshots.ReplayInto(s.state, []journal.Entry{entry})
+		err = session.ReplayInto(s.state, []journal.Entry{entry})
 	} else {
 		s.state, err = g.stateNear(entry.Index) // a line begins with a stored state of its own
 	}
