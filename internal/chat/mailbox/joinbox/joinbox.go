@@ -78,6 +78,12 @@ func New(
 	return &Boxes{facts: facts, roster: roster, peers: peers, hosts: hosts, membership: members, stored: stored, owed: owed, owner: owner}
 }
 
+// Reset forgets all invites, guests and requests, also the stored ones.
+func (b *Boxes) Reset() {
+	*b.stored = Stored{}
+	*b = *New(b.facts, b.roster, b.peers, b.hosts, b.membership, b.stored, b.owed, b.owner)
+}
+
 // invite is an invite whose box this device reads. It is retained after it is used up: a guest may still be
 // waiting for its welcome.
 type invite struct {
