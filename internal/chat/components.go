@@ -96,7 +96,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.keys = keys.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.out)
 	c.rebuiltAt = session.NewPerPeer[int64](c.peers)
 	c.snapshots = snapshots.New(c.facts, c.hosts, c.out)
-	hasMailbox := func() bool { return c.mailbox.HasBoxes() }
+	hasMailbox := func() bool { return c.mailbox.Boxes().HasAny() }
 	c.proofs = proof.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.snapshots.StateAt, hasMailbox)
 	c.barrier = barrier.New(c.facts, c.hosts, owner.MarkSynced)
 	c.retention = &retention{facts: c.facts, peers: c.peers, hosts: c.hosts, status: c.status, out: c.out, snapshots: c.snapshots, pruneAt: now.Mono + PruneInterval}

@@ -21,9 +21,9 @@ func TestAnyMemberTellsAGuestThatTheMailboxWasTurnedOnBeforeItJoined(t *testing.
 		t.Run(name, func(t *testing.T) {
 			r := newRoom(t, 3)
 			founder, member, to := r.guests[0], r.guests[1], r.guests[2]
-			r.done(founder, founder.chat.At(r.clock()).mailbox.SetRelays([]string{"wss://one.example"}))
+			r.done(founder, founder.chat.At(r.clock()).mailbox.Boxes().SetRelays([]string{"wss://one.example"}))
 			if c.isOff {
-				r.done(founder, founder.chat.At(r.clock()).mailbox.SetRelays(nil))
+				r.done(founder, founder.chat.At(r.clock()).mailbox.Boxes().SetRelays(nil))
 			}
 			r.done(founder, founder.chat.At(r.clock()).metadata.Retitle("before"))
 			index := founder.chat.facts.State().Head.Index
@@ -39,7 +39,7 @@ func TestAnyMemberTellsAGuestThatTheMailboxWasTurnedOnBeforeItJoined(t *testing.
 			if err := member.tells(to, &wire.Frame{Kind: &wire.Frame_Mailbox{Mailbox: box}}); err != nil {
 				t.Fatal(err)
 			}
-			if got := to.chat.mailbox.Relays(); slices.Equal(got, box.Relays) != c.isTaken {
+			if got := to.chat.mailbox.Boxes().Relays(); slices.Equal(got, box.Relays) != c.isTaken {
 				t.Errorf("the relays are %q; want the member's: %v", got, c.isTaken)
 			}
 		})

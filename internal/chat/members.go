@@ -29,7 +29,7 @@ func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, as
 		if c.leavesWelcomeToOthers(from) || mayHaveGap && !c.closeGap(base, from, wire.GetHead(ask.GetCard().GetHead())) {
 			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Card: card}
 		}
-		base.Board, base.Mailboxes = c.metadata.Proofs(), c.mailbox.ForBase(base.GetState().GetIndex())
+		base.Board, base.Mailboxes = c.metadata.Proofs(), c.mailbox.Boxes().ForBase(base.GetState().GetIndex())
 		base.Title, base.Read = c.metadata.Title().Wire(), c.reads.ReadBy(from)
 		if c.roster.IsMine(from) {
 			base.Read = max(base.GetRead(), c.outbox.ReadMarks().Receipt()) // the rest follows in Marks
@@ -80,7 +80,7 @@ func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 	c.stageCommit()
 	if err == nil {
 		c.out.Notify(session.Notice{Kind: session.NoticeMembers}) // the removal may have to wait
-		c.mailbox.AnnounceRemoval()
+		c.mailbox.Writer().AnnounceRemoval()
 
 		for _, d := range c.peers.ConnectedMembers() { // push it now, so that their next messages exclude the removed device
 			c.replication.Push(d)

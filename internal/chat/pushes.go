@@ -140,7 +140,7 @@ func awaitedMembers(c *Chat) push.Awaited {
 // awaitedHelper returns the browser that is to answer this device's mailed request for a history or keys, or zero. Those
 // that have been members longest take turns, a day each.
 func awaitedHelper(c *Chat) demes.DeviceID {
-	since, isWaiting := c.mailbox.AwaitsHistoryOrKeys()
+	since, isWaiting := c.mailbox.CatchUp().AwaitsHistoryOrKeys()
 	if !isWaiting || len(c.peers.ConnectedMembers()) > 0 {
 		return demes.DeviceID{}
 	}

@@ -172,7 +172,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.links.recordPower(from, m.GetPower())
 	c.reads.RecordUnseen(from, m.GetUnseen())
 	c.contents.Fetcher().RequestMissedDeletions(from)
-	c.mailbox.SendBox(from)
+	c.mailbox.Boxes().SendBox(from)
 	c.proofs.Connected(from)
 	c.announcer.SendOffer(from)
 	c.pushes.RecordOpen(from)

@@ -40,11 +40,11 @@ func (c *Chat) View() demes.ChatView {
 		}
 	}
 	shown.Show(&v)
-	relays := c.mailbox.ProvisionalRelays(shown.Unsettled)
-	v.Mailbox, v.OwnMailbox = len(relays) > 0, c.mailbox.Servers().HasAny(relays)
+	relays := c.mailbox.Boxes().ProvisionalRelays(shown.Unsettled)
+	v.Mailbox, v.OwnMailbox = len(relays) > 0, c.mailbox.Boxes().Servers().HasAny(relays)
 	v.Linked = c.links.isLinkedBrowser()
 	v.ServerOffer, v.ReplaceableOrigins = c.servers.Question(), c.servers.ReplaceableOrigins()
-	v.Mail, v.Unposted = c.mailbox.State(), c.mailbox.HasUnposted()
+	v.Mail, v.Unposted = c.mailbox.State(), c.mailbox.Writer().HasUnposted()
 	v.Behind = c.mailbox.Behind()
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
 	c.metadata.ShowRights(&v)
@@ -80,7 +80,7 @@ func (c *Chat) View() demes.ChatView {
 	}
 	needsMail := c.facts.Mode() == demes.ModeProvisional || !c.peers.AnyMemberConnected() // an only voter is its own host
 	if needsMail && !c.facts.IsOutdated() && !c.facts.Gone() {
-		v.AwaitsMember = c.mailbox.AwaitsMember()
+		v.AwaitsMember = c.mailbox.CatchUp().AwaitsMember()
 	}
 	v.Woken, v.LastPush = c.pushNotes.WakeState(), c.pushNotes.LastPush()
 	v.Knocks = c.membership.JoinServer().Knocks()
@@ -98,7 +98,7 @@ func missingVoters(c *Chat) (missing []demes.Peer, isOverdue bool) {
 	if !isOverdue {
 		missing = slices.DeleteFunc(c.recovery.CouldContinue(), func(p demes.Peer) bool {
 			d, _ := demes.ParseDeviceID(p.Device)
-			return c.mailbox.WroteRecently(d) && !c.peers.IsConnected(d)
+			return c.mailbox.Readers().WroteRecently(d) && !c.peers.IsConnected(d)
 		})
 	}
 	awaitsUpdate := slices.ContainsFunc(missing, func(p demes.Peer) bool {
@@ -226,13 +226,13 @@ func memberViews(c *Chat) []demes.MemberView {
 			rtt := float64(ping.GetP50Us()) / 1000
 			view.RTTms = &rtt
 		}
-		if d != c.facts.Self() && c.mailbox.IsOn() {
-			view.ByMail = !view.Online && c.mailbox.WroteRecently(d)
-			view.LongAway = c.mailbox.IsLongAway(d)
-			view.NoMailbox = !c.mailbox.IsReadBy(d)
+		if d != c.facts.Self() && c.mailbox.Boxes().IsOn() {
+			view.ByMail = !view.Online && c.mailbox.Readers().WroteRecently(d)
+			view.LongAway = c.mailbox.Readers().IsLongAway(d)
+			view.NoMailbox = !c.mailbox.Readers().IsReadBy(d)
 		}
 		c.links.showVersion(&view, d)
-		if c.mailbox.IsOn() && !view.Online && !c.roster.IsOut(d) {
+		if c.mailbox.Boxes().IsOn() && !view.Online && !c.roster.IsOut(d) {
 			view.MailLimit = demes.MaxMailedInParts
 		}
 		out = append(out, view)
@@ -256,7 +256,7 @@ func memberViews(c *Chat) []demes.MemberView {
 
 // HasHeardFrom reports whether a member's device is online, writes letters, or has acknowledged a message.
 func (c *Chat) HasHeardFrom(d demes.DeviceID) bool {
-	writesLetters := c.mailbox.IsOn() && c.mailbox.WroteRecently(d)
+	writesLetters := c.mailbox.Boxes().IsOn() && c.mailbox.Readers().WroteRecently(d)
 	_, hasChat := c.peers.VersionOf(d)
 	isOnline := c.hosts.Online(d) && (hasChat || !c.peers.IsConnected(d)) // its link may be that of another chat
 	return isOnline || writesLetters || c.reads.HeldBy(d) > 0

@@ -33,7 +33,7 @@ func (o Operations) applyAndView(ctx context.Context, id demes.ChatID, do func(*
 	v := &demes.MailboxView{Relays: []demes.RelayView{}}
 	err := o.ms.cfg.Submit(ctx, id, do, func(c *chat.Chat) error {
 		// A test result overrides the live state, because a newly chosen relay may not be connected yet.
-		known, inUse := slices.Concat(testResults, o.ms.relayStates(id)), c.Mailbox().RelaysInUse()
+		known, inUse := slices.Concat(testResults, o.ms.relayStates(id)), c.Mailbox().Boxes().RelaysInUse()
 		view := func(url string) demes.RelayView {
 			one := demes.RelayView{URL: url, State: demes.RelayConnecting}
 			switch at := slices.IndexFunc(known, func(r demes.RelayView) bool { return r.URL == url }); {
@@ -50,11 +50,11 @@ func (o Operations) applyAndView(ctx context.Context, id demes.ChatID, do func(*
 		for _, url := range Chosen(c) {
 			v.Relays = append(v.Relays, view(url))
 		}
-		for _, url := range c.Mailbox().ProvisionalSpares(c.Views().Provisional().Unsettled) {
+		for _, url := range c.Mailbox().Boxes().ProvisionalSpares(c.Views().Provisional().Unsettled) {
 			v.Spares = append(v.Spares, view(url))
 		}
 		v.Closing = len(v.Relays) == 0 && c.Mailbox().PostsMessages()
-		v.MayChange = c.Mailbox().MaySetRelays()
+		v.MayChange = c.Mailbox().Boxes().MaySetRelays()
 		return nil
 	})
 	if err != nil {
@@ -70,13 +70,13 @@ func awaitsMembers(c *chat.Chat, inUse, justChosen bool) bool {
 	if !inUse && (!justChosen || c.Facts().Mode() == demes.ModeProvisional) {
 		return true
 	}
-	return c.Mailbox().IsUnannounced() && len(c.Peers().ConnectedMembers()) == 0
+	return c.Mailbox().Boxes().IsUnannounced() && len(c.Peers().ConnectedMembers()) == 0
 }
 
 // Chosen returns the URLs of the Nostr relays selected for the chat, including a selection that is not committed
 // yet.
 func Chosen(c *chat.Chat) []string {
-	return c.Mailbox().ProvisionalRelays(c.Views().Provisional().Unsettled)
+	return c.Mailbox().Boxes().ProvisionalRelays(c.Views().Provisional().Unsettled)
 }
 
 // relayStates returns the connection states of the Nostr relays that a chat currently uses, or nil if the chat is
@@ -123,7 +123,7 @@ func viewOf(s nostr.RelayState) demes.RelayView {
 // a few seconds. Its errors can be shown to the user.
 func (o Operations) SetMailbox(ctx context.Context, id demes.ChatID, relays []string, spares ...string) (demes.MailboxView, error) {
 	v, err := o.applyAndView(ctx, id, func(c *chat.Chat, _ demes.Now) error {
-		return cmp.Or(c.Mailbox().CheckSetRelays(), o.checkOffered(c, slices.Concat(relays, spares)))
+		return cmp.Or(c.Mailbox().Boxes().CheckSetRelays(), o.checkOffered(c, slices.Concat(relays, spares)))
 	}, nil)
 	switch {
 	case err != nil:
@@ -142,7 +142,9 @@ func (o Operations) SetMailbox(ctx context.Context, id demes.ChatID, relays []st
 	}
 	urls := urlsOf(v.Relays)
 	spareURLs := slices.DeleteFunc(urlsOf(v.Spares), func(url string) bool { return slices.Contains(urls, url) })
-	set := func(c *chat.Chat, now demes.Now) error { return c.At(now).Mailbox().SetRelays(urls, spareURLs...) }
+	set := func(c *chat.Chat, now demes.Now) error {
+		return c.At(now).Mailbox().Boxes().SetRelays(urls, spareURLs...)
+	}
 	return o.applyAndView(ctx, id, set, slices.Concat(v.Relays, v.Spares))
 }
 
@@ -259,7 +261,7 @@ func (o Operations) check(ctx context.Context, urls []string) []demes.RelayView 
 
 // DeleteMailbox turns off a chat's mailbox (store-and-forward queue at Nostr relays) for all members.
 func (o Operations) DeleteMailbox(ctx context.Context, id demes.ChatID) error {
-	_, err := o.applyAndView(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Mailbox().SetRelays(nil) }, nil)
+	_, err := o.applyAndView(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Mailbox().Boxes().SetRelays(nil) }, nil)
 	return err
 }
 

@@ -121,7 +121,7 @@ func (co *Courier) Prepare(c *chat.Chat, now demes.Now) {
 		co.vouched = vouched
 		co.ms.addServers(vouched)
 	}
-	c.At(now).Mailbox().SetServers(co.ms.knownServers())
+	c.At(now).Mailbox().Boxes().SetServers(co.ms.knownServers())
 	c.Mailbox().SetEnabled(co.isEnabled(c), co.ms.cfg.CopyID)
 }
 
@@ -132,7 +132,7 @@ func (co *Courier) isEnabled(c *chat.Chat) bool {
 
 // NeedsPrepare reports whether the chat has gained a server, or moved to or from one, since the last call of Prepare.
 func (co *Courier) NeedsPrepare(c *chat.Chat) bool {
-	return c.Mailbox().IsEnabled() != co.isEnabled(c) || !slices.Equal(c.Servers().Endpoints(), co.vouched)
+	return c.Mailbox().Boxes().IsEnabled() != co.isEnabled(c) || !slices.Equal(c.Servers().Endpoints(), co.vouched)
 }
 
 // Update refreshes the Courier's cached copy of the chat's state, such as which relays to use and whether a post
@@ -141,18 +141,18 @@ func (co *Courier) NeedsPrepare(c *chat.Chat) bool {
 func (co *Courier) Update(c *chat.Chat) {
 	co.checkOrigins(c)
 	m := c.Mailbox()
-	if m.Version() == 0 {
+	if m.Boxes().Version() == 0 {
 		return
 	}
 	co.mu.Lock()
 	before, s := co.state, &co.state
-	if s.plan.Version != m.Version() {
-		s.plan, s.relays, s.spares = m.Plan(), m.Relays(), m.Spares()
-		s.hasNoBudget = m.UsesOnlyServers()
+	if s.plan.Version != m.Boxes().Version() {
+		s.plan, s.relays, s.spares = m.Plan(), m.Boxes().Relays(), m.Boxes().Spares()
+		s.hasNoBudget = m.Boxes().UsesOnlyServers()
 	}
-	s.isEnabled, s.allowsPublic = m.IsEnabled(), co.ms.Allowed()
-	s.due = m.IsDue()
-	s.hasNews = s.due && m.HasUnpostedNews()
+	s.isEnabled, s.allowsPublic = m.Boxes().IsEnabled(), co.ms.Allowed()
+	s.due = m.Writer().IsDue()
+	s.hasNews = s.due && m.Writer().HasUnpostedNews()
 	for lane := range mailbox.Lanes {
 		s.slips[lane] = m.Slips(lane).Next()
 	}

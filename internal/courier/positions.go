@@ -50,7 +50,7 @@ func (co *Courier) recordOwn(ctx context.Context, b *openBox, batch nostr.Batch)
 		co.files.planner.FoundOwn(timing.Wall(slices.Max(append(batch.Found, newest))))
 	}
 	number := b.own.Core.Number
-	return !slices.Contains(batch.Found, number) || co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().FoundOwn(uint64(number)) })
+	return !slices.Contains(batch.Found, number) || co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().CatchUp().FoundOwn(uint64(number)) })
 }
 
 // resume continues the watch of the box that b replaces, which may be nil, or else that of the last run.
@@ -72,7 +72,7 @@ func (co *Courier) recheck(ctx context.Context, b *openBox) {
 	if co.files != nil {
 		co.files.planner.Recheck()
 	}
-	co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Recheck() })
+	co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().CatchUp().Recheck() })
 }
 
 // reportPositions tells the chat how far its boxes are read, if letters have come since it last did, and the effects of
@@ -91,5 +91,5 @@ func (co *Courier) reportPositions(ctx context.Context) {
 		positions[mailbox.InvitesID] = mailbox.Position{Cursor: co.invites.Cursor}
 	}
 	version := co.reported.version
-	co.hasMoved = !co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().SetPositions(version, positions) })
+	co.hasMoved = !co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Boxes().SetPositions(version, positions) })
 }

@@ -64,14 +64,14 @@ func (co *Courier) untilHurried(ctx context.Context) context.Context {
 // background. It then reports the outcome to the chat.
 func (co *Courier) composeAndPost(ctx context.Context) {
 	composed := new(*mailbox.Letter)
-	if !co.doWithRetry(ctx, func(c *chat.Chat) { *composed = c.Mailbox().Compose() }) || *composed == nil {
+	if !co.doWithRetry(ctx, func(c *chat.Chat) { *composed = c.Mailbox().Writer().Compose() }) || *composed == nil {
 		return
 	}
 	co.applyPlan(ctx, co.snapshot().plan)
 	l := *composed
 	at := slices.IndexFunc(co.boxes, func(b *openBox) bool { return b.ID == l.Box })
 	if at < 0 {
-		co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Failed(l) })
+		co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Writer().Failed(l) })
 		return
 	}
 	box := co.boxes[at].mail
@@ -80,16 +80,16 @@ func (co *Courier) composeAndPost(ctx context.Context) {
 		co.hurry()
 	}
 	co.inBackground(func() func() {
-		report := (*mailbox.Mailbox).Posted
+		report := (*mailbox.Writer).Posted
 		toSpares, err := box.PostRoutine(ctx, routine, nostr.Secret(l.Secret), l.Raw)
 		if toSpares {
-			report = (*mailbox.Mailbox).PostedToSpares
+			report = (*mailbox.Writer).PostedToSpares
 		}
 		if err != nil {
 			co.ms.cfg.Log.Debug("a letter was not posted", "chat", co.id.Short(), "err", err)
-			report = (*mailbox.Mailbox).Failed
+			report = (*mailbox.Writer).Failed
 		}
-		return func() { co.doWithRetry(ctx, func(c *chat.Chat) { report(c.Mailbox(), l) }) }
+		return func() { co.doWithRetry(ctx, func(c *chat.Chat) { report(c.Mailbox().Writer(), l) }) }
 	})
 }
 
@@ -97,7 +97,7 @@ func (co *Courier) composeAndPost(ctx context.Context) {
 // responses to join requests are posted, or ctx ends.
 func (co *Courier) flush(ctx context.Context) {
 	for len(co.snapshot().plan.Boxes) > 0 {
-		err := co.do(ctx, func(c *chat.Chat) { c.Mailbox().Flush() })
+		err := co.do(ctx, func(c *chat.Chat) { c.Mailbox().Writer().Flush() })
 		if err != nil {
 			return
 		}

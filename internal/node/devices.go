@@ -83,7 +83,7 @@ func (n *Node) countUnmailedRevocations(ctx context.Context) int {
 	count := n.joins.CountUnmailedRevocations()
 	for _, r := range n.runners() {
 		// A chat that has stopped posts nothing, and shows its own problem.
-		isUnposted, _ := submitToRunner(ctx, r, nil, func(c *chat.Chat) (bool, error) { return c.Mailbox().HasUnpostedRevocations(all), nil })
+		isUnposted, _ := submitToRunner(ctx, r, nil, func(c *chat.Chat) (bool, error) { return c.Mailbox().Writer().HasUnpostedRevocations(all), nil })
 		if isUnposted {
 			count++
 		}
@@ -301,7 +301,7 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 			invitee, _ := demes.ParseAccountID(person.Account) // this device wrote it
 			added.Invitee = append(added.Invitee, invitee[:]...)
 		}
-		if relays := cs.mail.ForOwnDevice(c.Mailbox().Relays()); len(relays) > 0 {
+		if relays := cs.mail.ForOwnDevice(c.Mailbox().Boxes().Relays()); len(relays) > 0 {
 			added.Relays, added.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 		}
 		if server := c.PushNotes().Pusher(); !server.IsZero() {
@@ -314,7 +314,7 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 // requestedContacts returns up to limit other members who have not accepted a chat with a mailbox. They have no
 // addresses, but may be the only ones left to post a welcome.
 func requestedContacts(c *chat.Chat, limit int) (contacts []*wire.Contact) {
-	if len(c.Mailbox().Relays()) == 0 {
+	if len(c.Mailbox().Boxes().Relays()) == 0 {
 		return nil
 	}
 	members := c.Facts().State().Members

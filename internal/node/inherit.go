@@ -32,7 +32,7 @@ func (cs *chats) inheritFrom(ctx context.Context, id, other demes.ChatID) error 
 		if len(courier.Chosen(c)) > 0 {
 			return nil
 		}
-		return c.At(now).Mailbox().SetRelays(relays, spares...)
+		return c.At(now).Mailbox().Boxes().SetRelays(relays, spares...)
 	})
 }
 
@@ -46,7 +46,7 @@ func (cs *chats) ensureMailboxFor(ctx context.Context, id demes.ChatID, account 
 		return nil
 	}
 	status, err := readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) (mailboxStatus, error) {
-		return mailboxStatus{isOn: cs.mail.MayUse(courier.Chosen(c)), wasOn: c.Mailbox().Version() > 0, mayChange: c.Mailbox().MaySetRelays()}, nil
+		return mailboxStatus{isOn: cs.mail.MayUse(courier.Chosen(c)), wasOn: c.Mailbox().Boxes().Version() > 0, mayChange: c.Mailbox().Boxes().MaySetRelays()}, nil
 	})
 	if err != nil || status.isOn {
 		return err

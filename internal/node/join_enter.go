@@ -46,15 +46,15 @@ func (e *joinChats) IsInTouchByMail(ctx context.Context, id demes.ChatID, invite
 	return e.isMemberAnd(ctx, id, func(c *chat.Chat) bool {
 		knowsInvite := invite == nil || c.Facts().State().Invites[wire.HashOf(invite)] != nil
 		// After a start, Apart knows nothing until the mailbox is read. A user's join must not end before that.
-		isApart := c.Recovery().Apart() != nil || invite != nil && c.Mailbox().HasRival()
-		return knowsInvite && len(c.Mailbox().Relays()) > 0 && !isApart
+		isApart := c.Recovery().Apart() != nil || invite != nil && c.Mailbox().Sides().HasRival()
+		return knowsInvite && len(c.Mailbox().Boxes().Relays()) > 0 && !isApart
 	})
 }
 
 // FollowLink makes a chat look for its members at the relays of an invite link too.
 func (e *joinChats) FollowLink(ctx context.Context, id demes.ChatID, relays []string) error {
 	return e.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error {
-		c.At(now).Mailbox().FollowLink(relays)
+		c.At(now).Mailbox().Boxes().FollowLink(relays)
 		return nil
 	})
 }

@@ -160,7 +160,7 @@ func (r *runner) applyRevocations(now demes.Now) {
 		return
 	}
 	r.revoked, r.contacts.stale = len(all), true
-	r.chat.Mailbox().SetRevocations(r.revocations.All())
+	r.chat.Mailbox().Revocations().Set(r.revocations.All())
 	if r.chat.SetRevoked(now, all) {
 		r.cacheMembers() // before this turn's operations complete: offers rely on it
 		r.feed.Build(r.chat)

@@ -62,7 +62,7 @@ func (n movingChats) List(ctx context.Context) ([]move.Chat, error) {
 
 // describeForMove returns the fields of a move.Chat that only the chat's goroutine can read.
 func describeForMove(r *runner, c *chat.Chat) (move.Chat, error) {
-	witnessed := c.Mailbox().PostedIndex()
+	witnessed := c.Mailbox().Backlog().PostedIndex()
 	for _, d := range c.Peers().ConnectedPeers() {
 		if !c.Roster().IsMine(d) {
 			witnessed = max(witnessed, c.Peers().SettledBy(d))

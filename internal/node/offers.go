@@ -28,7 +28,7 @@ func (o offerer) State(ctx context.Context, id demes.ChatID) (invites.Chat, erro
 	return submitToRunner(ctx, r, nil, func(c *chat.Chat) (invites.Chat, error) {
 		state := offeredChat(c)
 		state.AwaitsServer, state.HasMessage = awaitsServer, c.HasMessage()
-		state.IsRead, state.HasPostedAll = c.Mailbox().IsRead(), c.Mailbox().HasPostedAll()
+		state.IsRead, state.HasPostedAll = c.Mailbox().IsRead(), c.Mailbox().Writer().HasPostedAll()
 		state.NextIndex = c.Facts().State().Head.Index + uint64(c.Facts().Pending().Len()+len(c.Outbox().Unsigned())) + 1
 		return state, nil
 	})

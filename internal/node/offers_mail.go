@@ -114,8 +114,8 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link, 
 			m := c.At(now).Mailbox()
 			m.Dispatches().Send(d)
 			posted.CompareAndSwap(false, m.Dispatches().IsPosted(d.To, d.Topic))
-			isComing.CompareAndSwap(false, m.MayDispatchSoon())
-			mayBePosted := m.Dispatches().IsPosted(d.To, d.Topic) || m.MayDispatchSoon()
+			isComing.CompareAndSwap(false, m.Writer().MayDispatchSoon())
+			mayBePosted := m.Dispatches().IsPosted(d.To, d.Topic) || m.Writer().MayDispatchSoon()
 			owesPush.CompareAndSwap(false, mayBePosted && c.PushNotes().Owes(d.To, joinStep(id)))
 			return nil
 		})

@@ -28,7 +28,7 @@ func (s serverChooser) Views() (all []demes.ChatView) {
 }
 
 func (s serverChooser) CheckMayChoose(ctx context.Context, id demes.ChatID) error {
-	_, err := readChat(ctx, s.chats, id, func(_ *runner, c *chat.Chat) (bool, error) { return true, c.Mailbox().CheckSetRelays() })
+	_, err := readChat(ctx, s.chats, id, func(_ *runner, c *chat.Chat) (bool, error) { return true, c.Mailbox().Boxes().CheckSetRelays() })
 	return err
 }
 

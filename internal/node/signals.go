@@ -20,7 +20,7 @@ const (
 // signalWriters asks the transport to connect to the members whose letters show that they are online.
 func (r *runner) signalWriters() {
 	state := r.chat.Facts().State()
-	for _, device := range r.chat.Mailbox().DrainOnline() {
+	for _, device := range r.chat.Mailbox().Readers().DrainOnline() {
 		hasVoter := state.Votes(device) || state.Votes(r.me.Device)
 		if hasVoter || len(state.Members) <= maxSignallingMembers {
 			r.signal(device, nil)

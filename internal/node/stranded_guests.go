@@ -56,7 +56,7 @@ func (cs *chats) adoptStrandedGuests(ctx context.Context) {
 func (r *runner) unattendedGuests(c *chat.Chat) ([]demes.AccountID, error) {
 	people := strandedGuests(c)
 	r.hasStrandedGuest.Store(len(people) > 0)
-	hasHeardAll := !c.Mailbox().IsOn() || c.Mailbox().IsRead()
+	hasHeardAll := !c.Mailbox().Boxes().IsOn() || c.Mailbox().IsRead()
 	if !hasHeardAll || checkMember(c) != nil || !c.Facts().State().MayInvite(c.Facts().Self()) {
 		return nil, nil
 	}

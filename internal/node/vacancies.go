@@ -58,7 +58,7 @@ func (r *runner) vacancyFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat
 	}
 	view := c.View()
 	place := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: view.Title, Contacts: r.linkContacts(c, maxLinkContacts)}
-	if relays := c.Mailbox().Relays(); len(relays) > 0 {
+	if relays := c.Mailbox().Boxes().Relays(); len(relays) > 0 {
 		place.Relays, place.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 	}
 	if server := c.PushNotes().Pusher(); !server.IsZero() {

@@ -61,7 +61,9 @@ func TestPointersEnd(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := partedChat(t, 1, 2, lan.Planted)
 			n := p.founder
-			p.visit(n, func() { n.input(func() { _ = n.chat.At(n.clock()).Mailbox().SetRelays(c.relays, c.spares...) }) })
+			p.visit(n, func() {
+				n.input(func() { _ = n.chat.At(n.clock()).Mailbox().Boxes().SetRelays(c.relays, c.spares...) })
+			})
 			isSlip := func(l stored) bool { return l.body == nil }
 			if last := p.lastWeekWith(isSlip, c.weeks+6, n); last < c.weeks-2 || last > c.weeks+2 {
 				t.Errorf("the last pointer is of week %d, want %d", last, c.weeks)

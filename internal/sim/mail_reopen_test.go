@@ -14,7 +14,7 @@ const otherRelay = "wss://other.example"
 // setRelays chooses the chat's relays. Without any, it turns the mailbox off.
 func (n *Node) setRelays(relays ...string) {
 	n.world.saltsEachRun = true
-	n.input(func() { _ = n.chat.At(n.clock()).Mailbox().SetRelays(relays) })
+	n.input(func() { _ = n.chat.At(n.clock()).Mailbox().Boxes().SetRelays(relays) })
 }
 
 // removedWhileOff returns a connected chat whose founder has turned the mailbox off, and then removed the last member.
@@ -40,7 +40,7 @@ func (p *parted) awaitReopened(members []*Node) {
 	done := map[*Node]bool{}
 	visits := p.turns(func(n *Node) bool {
 		isText := func(m demes.MessageView) bool { return m.Text == longAfterRemoval }
-		if slices.ContainsFunc(n.listed(), isText) && n.chat.Mailbox().IsOn() {
+		if slices.ContainsFunc(n.listed(), isText) && n.chat.Mailbox().Boxes().IsOn() {
 			done[n] = true
 		}
 		return len(done) == len(members)
@@ -85,13 +85,13 @@ func TestAMailboxThatIsChosenAloneAfterARestartWaitsForALink(t *testing.T) {
 	}
 	founder.setRelays(otherRelay)
 	w.Run(60_000)
-	if mailbox := founder.chat.Mailbox(); len(mailbox.Relays()) > 0 || mailbox.AwaitsMember() {
+	if mailbox := founder.chat.Mailbox(); len(mailbox.Boxes().Relays()) > 0 || mailbox.CatchUp().AwaitsMember() {
 		t.Fatal("it counts the mailbox as on, and waits there for an answer that nobody will post")
 	}
 
 	startAll(t, []*Node{other})
 	w.Run(60_000)
-	if !founder.chat.Mailbox().IsOn() || w.Err() != nil {
+	if !founder.chat.Mailbox().Boxes().IsOn() || w.Err() != nil {
 		t.Errorf("the mailbox is not on although the members have met: %v", w.Err())
 	}
 }

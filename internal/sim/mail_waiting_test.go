@@ -46,16 +46,16 @@ func (p *parted) wake(host *Node) {
 		positions[id] = mailbox.Position{Cursor: rd.cursors[id]}
 	}
 	host.Resume()
-	host.input(func() { m.Step(letters); m.SetPositions(m.Version(), positions); m.Flush() })
+	host.input(func() { m.Step(letters); m.Boxes().SetPositions(m.Boxes().Version(), positions); m.Writer().Flush() })
 	var l *mailbox.Letter
 	for l == nil && host.chat.IsHost() {
 		p.Run(1)
-		host.input(func() { l = m.Compose() })
+		host.input(func() { l = m.Writer().Compose() })
 	}
 	if l == nil {
 		p.t.Fatal("the scene needs a device that posts while it takes itself for the host")
 	}
-	host.input(func() { m.Posted(l) })
+	host.input(func() { m.Writer().Posted(l) })
 }
 
 func TestAHostThatWakesKeepsTheOrdersThatItReads(t *testing.T) {

@@ -106,7 +106,7 @@ func (r *relay) foundOwn(n *Node, rd *reader, raw []byte) {
 // reviewFiles lets the planner review the files after a turn, and posts its next letter.
 func (r *relay) reviewFiles(n *Node, rd *reader) {
 	f, m := r.plannerOf(n, rd), n.chat.Mailbox()
-	if f == nil || len(rd.plan.Boxes) == 0 || len(m.Relays()) == 0 {
+	if f == nil || len(rd.plan.Boxes) == 0 || len(m.Boxes().Relays()) == 0 {
 		return
 	}
 	if members := demes.SortedDevices(n.chat.Facts().State().Members); !slices.Equal(members, f.members) || f.wasRead != m.IsRead() {
@@ -116,7 +116,7 @@ func (r *relay) reviewFiles(n *Node, rd *reader) {
 	if m.IsRead() {
 		f.CheckForLoss()
 	}
-	if l := f.Review(m.IsRead() && !rd.busy && !m.IsDue()); l != nil {
+	if l := f.Review(m.IsRead() && !rd.busy && !m.Writer().IsDue()); l != nil {
 		secrets := rd.plan.Boxes[len(rd.plan.Boxes)-1].Secrets
 		isTaken := r.offer(n, secrets[max(0, len(secrets)-2)], l.Raw, "a file letter") // the last secret is next week's
 		r.later(n, rd, func(*mailbox.Mailbox) { f.At(n.clock()).Done(isTaken) })

@@ -43,7 +43,7 @@ func (r *relay) inviteByMail(n *Node, validFor int64) *wire.Link {
 	r.readsInvites = true
 	secret, state := demes.Sum(fmt.Append(nil, "link", n.Name, n.clock().Wall)), n.chat.Facts().State()
 	account := state.AccountOf(n.ID)
-	link := &wire.Link{Chat: r.Chat[:], Secret: secret[:], Account: account[:], Contacts: []*wire.Contact{{Device: n.ID[:], Relays: n.chat.Mailbox().Relays()}}}
+	link := &wire.Link{Chat: r.Chat[:], Secret: secret[:], Account: account[:], Contacts: []*wire.Contact{{Device: n.ID[:], Relays: n.chat.Mailbox().Boxes().Relays()}}}
 	for _, d := range state.Council {
 		if d != n.ID {
 			link.Contacts = append(link.Contacts, &wire.Contact{Device: d[:], Votes: true})

@@ -64,7 +64,9 @@ func (w *World) addRelay(faults float64) *relay {
 		n.input(func() {})
 	}
 	founder := w.Nodes[0]
-	founder.input(func() { _ = founder.chat.At(founder.clock()).Mailbox().SetRelays([]string{"wss://relay.example"}) })
+	founder.input(func() {
+		_ = founder.chat.At(founder.clock()).Mailbox().Boxes().SetRelays([]string{"wss://relay.example"})
+	})
 	w.Run(5_000)
 	return r
 }
@@ -90,7 +92,7 @@ func (r *relay) serve(n *Node) {
 		r.readers[n] = rd
 		r.later(n, rd, func(m *mailbox.Mailbox) { m.SetEnabled(!n.keeper && !r.unused[n], "") })
 	}
-	if rd.plan.Version != m.Version() {
+	if rd.plan.Version != m.Boxes().Version() {
 		rd.plan, rd.read = m.Plan(), false
 		r.learn(n, rd)
 		r.fetch(n, rd)
@@ -102,10 +104,10 @@ func (r *relay) serve(n *Node) {
 	case l != nil:
 		rd.letter = nil
 		r.post(n, rd, l)
-	case m.IsDue() && !rd.busy && !r.down:
+	case m.Writer().IsDue() && !rd.busy && !r.down:
 		rd.busy = true
 		r.later(n, rd, func(m *mailbox.Mailbox) {
-			rd.letter = m.Compose()
+			rd.letter = m.Writer().Compose()
 			rd.busy = rd.letter != nil
 		})
 	}
@@ -163,7 +165,7 @@ func (r *relay) fetch(n *Node, rd *reader) {
 				isKept := l.isKeptFor(n) && !isOwnLie
 				if int64(i) < rd.cursors[b.ID]["relay"] {
 					if isKept && l.from == n && slices.Contains(b.Secrets, l.secret) {
-						m.FoundOwn(l.body.GetNumber())
+						m.CatchUp().FoundOwn(l.body.GetNumber())
 						r.foundOwn(n, rd, l.raw)
 					}
 					continue
@@ -194,7 +196,7 @@ func (r *relay) fetch(n *Node, rd *reader) {
 			positions[id] = mailbox.Position{Cursor: cursor}
 		}
 		if rd.files == nil || !rd.files.At(n.clock()).AwaitsMessages() {
-			m.SetPositions(rd.plan.Version, positions)
+			m.Boxes().SetPositions(rd.plan.Version, positions)
 		}
 		if version := rd.plan.Version; rd.read == r.down {
 			rd.read = !r.down
@@ -232,9 +234,9 @@ func (r *relay) post(n *Node, rd *reader, l *mailbox.Letter) {
 		}
 	}
 	r.keepsOut(n, l.Secret, body)
-	report, one := (*mailbox.Mailbox).Failed, stored{l.Secret, l.Raw, body, n, n.clock().Wall}
+	report, one := (*mailbox.Writer).Failed, stored{l.Secret, l.Raw, body, n, n.clock().Wall}
 	if !r.down && !r.happens() {
-		report = (*mailbox.Mailbox).Posted
+		report = (*mailbox.Writer).Posted
 		for _, e := range body.GetEvents() {
 			r.check.screens.mailed[wire.GuessID(e.GetBody())] = true
 		}
@@ -251,7 +253,7 @@ func (r *relay) post(n *Node, rd *reader, l *mailbox.Letter) {
 	}
 	r.trace(n, "posts", fmt.Sprintf("%d events, %d entries from %d, head %d, resend %t, resent %d, ask %t, enclosures %d, voter %v", len(body.GetEvents()), len(body.GetOrder().GetEntries()),
 		body.GetOrder().GetFrom(), body.GetHave().GetHead().GetIndex(), body.GetResend() != 0, len(body.GetResent()), body.GetAsk() != nil, len(body.GetEnclosures()), voterOf(body)))
-	r.later(n, rd, func(m *mailbox.Mailbox) { rd.busy = false; report(m, l) })
+	r.later(n, rd, func(m *mailbox.Mailbox) { rd.busy = false; report(m.Writer(), l) })
 }
 
 // voterOf describes the Raft state in a letter.

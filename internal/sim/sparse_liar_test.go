@@ -44,7 +44,7 @@ func (s *sparse) lieByMail(liar *mailLiar) {
 	case liar.Node == nil || liar.rand.IntN(3) > 0:
 	case s.removed[liar.ID]:
 		s.returnAsRemoved(liar)
-	case liar.isRunning() && liar.chat.Mailbox().IsOn():
+	case liar.isRunning() && liar.chat.Mailbox().Boxes().IsOn():
 		lies := []func(*mailLiar){s.postFalseOrder, s.postFalseOrder, s.postFalseLine, s.postAlteredOrder}
 		s.rememberVote(liar)
 		lies[liar.rand.IntN(len(lies))](liar)

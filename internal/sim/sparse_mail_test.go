@@ -71,7 +71,7 @@ func (s *sparse) takeTurns() error {
 			}
 			s.Run(7_000)
 			author := n.chat.Facts().State().Members[members[0].ID]
-			settled := author != nil && author.LastSeq >= seq && len(n.chat.Mailbox().Relays()) > 0
+			settled := author != nil && author.LastSeq >= seq && len(n.chat.Mailbox().Boxes().Relays()) > 0
 			n.Crash()
 			if settled {
 				s.mark("sparse: settled in turns")
@@ -95,7 +95,7 @@ func (s *sparse) decidesByMail(n *Node, members []*Node) bool {
 		}
 	}
 	inOneLine := len(facts.Lines().Known) == 0
-	knowsMailbox := len(n.chat.Mailbox().Relays()) > 0
+	knowsMailbox := len(n.chat.Mailbox().Boxes().Relays()) > 0
 	return inOneLine && knowsMailbox && 2*voters > len(facts.State().Council)
 }
 

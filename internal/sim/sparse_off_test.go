@@ -44,7 +44,7 @@ func (s *sparse) switchMailbox() {
 		founder.setRelays()
 	case off.hasBegun && s.at >= off.to:
 		off.hasEnded = true
-		if len(founder.chat.Mailbox().Relays()) == 0 {
+		if len(founder.chat.Mailbox().Boxes().Relays()) == 0 {
 			s.mark("sparse: the mailbox reopened")
 		}
 		founder.setRelays(otherRelay)

@@ -110,7 +110,7 @@ func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
 		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
 		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], invitesPerson),
 		hasMessage:       len(v.Invited) > 0 && c.HasMessage(), offers: f.cfg.Offers(f.id),
-		isMailboxUnread: !c.Mailbox().IsOn() || c.Mailbox().IsUnannounced(), isMoving: f.cfg.IsMoving(),
+		isMailboxUnread: !c.Mailbox().Boxes().IsOn() || c.Mailbox().Boxes().IsUnannounced(), isMoving: f.cfg.IsMoving(),
 	}.status()
 	if !reflect.DeepEqual(v.Status, f.Last().Status) {
 		f.pending.members = true

@@ -87,7 +87,7 @@ func (f *Feed) readBacklog(c *chat.Chat, v *demes.ChatView) backlog {
 		b.isOverdue = b.isUnsent && f.hasTimedOut(newest)
 		break
 	}
-	b.isUnsent = b.isUnsent || c.Mailbox().HasUnsignedChange()
+	b.isUnsent = b.isUnsent || c.Mailbox().Writer().HasUnsignedChange()
 	maps.DeleteFunc(o.withFiles, func(seq uint64, _ bool) bool {
 		m, counts := find(seq)
 		return !counts || !b.addFiles(m.Files, len(c.Facts().State().Keepers) > 0)

@@ -17,37 +17,29 @@ type deferredBox struct {
 }
 
 // isShutOut reports whether a block keeps a device from changing the mailbox here.
-func (m *Mailbox) isShutOut(d demes.DeviceID) bool {
-	return !m.roster.BlockOf(d).Allows(policy.Arrange)
+func (bs *Boxes) isShutOut(d demes.DeviceID) bool {
+	return !bs.roster.BlockOf(d).Allows(policy.Arrange)
 }
-
-// addOrDeferBox switches to a box whose amend has settled, unless a block defers that.
-func (m *Mailbox) addOrDeferBox(author demes.DeviceID, info *wire.Mailbox) {
-	if !m.isShutOut(author) {
-		m.addBox(info)
-		return
-	}
-	if last := m.stored.Deferred; last == nil || last.Index < info.GetIndex() {
-		m.stored.Deferred = &deferredBox{box: *m.newBox(info), Author: author}
-		m.persist()
-	}
-}
-
-// hasAnyBox reports whether there is a box in use, or a deferred one. Otherwise nothing is persisted.
-func (k *storedState) hasAnyBox() bool { return len(k.Boxes) > 0 || k.Deferred != nil }
 
 // isDeferring reports whether a deferred box is newer than the one in use.
-func (k *storedState) isDeferring() bool {
-	return k.Deferred != nil && (k.newest() == nil || k.newest().Index < k.Deferred.Index)
+func (bs *Boxes) isDeferring() bool {
+	return bs.stored.Deferred != nil && (bs.newest() == nil || bs.newest().Index < bs.stored.Deferred.Index)
 }
 
-// applyDeferredBox switches to the deferred box if its block has ended.
-func (m *Mailbox) applyDeferredBox() {
-	deferred := m.stored.Deferred
-	if deferred == nil || m.isShutOut(deferred.Author) {
-		return
+// deferBox retains a box until the block of its author ends, unless a later one is deferred.
+func (bs *Boxes) deferBox(author demes.DeviceID, info *wire.Mailbox) {
+	if last := bs.stored.Deferred; last == nil || last.Index < info.GetIndex() {
+		bs.stored.Deferred = &deferredBox{box: *bs.newBox(info), Author: author}
+		bs.persist()
 	}
-	m.stored.Deferred = nil
-	m.addBox(deferred.wireAt(0))
-	m.persist()
+}
+
+// takeDeferred removes and returns the deferred box if its block has ended. Otherwise it returns nil.
+func (bs *Boxes) takeDeferred() *deferredBox {
+	deferred := bs.stored.Deferred
+	if deferred == nil || bs.isShutOut(deferred.Author) {
+		return nil
+	}
+	bs.stored.Deferred = nil
+	return deferred
 }

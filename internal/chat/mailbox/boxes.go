@@ -1,28 +1,19 @@
 package mailbox
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/feature"
-	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
-	"github.com/demes-chat/demes/internal/chat/policy"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/mailraft"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
-	"github.com/demes-chat/demes/mls"
 )
 
-const (
-	// maxBoxes bounds the boxes that are read at the same time.
-	maxBoxes = 4
-	// rotateDelay is how long a device waits for the host to rotate the secret before it does so itself, in ms. A
-	// random delay of up to twice as long is added.
-	rotateDelay = 10_000
-)
+// maxBoxes bounds the boxes that are read at the same time.
+const maxBoxes = 4
 
 // box is a queue of letters at some relays, identified by a secret. A chat gets a new box with each change of its
 // relays, and after each removal.
@@ -43,373 +34,6 @@ type box struct {
 	Position
 }
 
-// secretIn derives the secret of this store-and-forward queue for the given week; secrets rotate weekly. If that
-// week's secret is already deleted, it returns the oldest remaining secret.
-func (b *box) secretIn(week uint32) demes.Hash {
-	secret := wire.HashOf(b.Secret)
-	for w := b.Week; w < week; w++ {
-		secret = wire.NextSecret(secret)
-	}
-	return secret
-}
-
-// weekOf returns the number of the week that contains a Unix time in ms, clamped to the range 0 to 10,000.
-func weekOf(unixMs int64) uint32 { return uint32(min(max(unixMs/wire.WeekMs, 0), 10_000)) }
-
-// Plan lists the boxes that the caller has to read from the relays.
-type Plan struct {
-	Version uint64
-	Boxes   []Box // leads, and then those of the chat, oldest first
-	Invites Box   // where guests and further devices of members post join requests
-}
-
-// Box describes one box to read: its relays, and its secret for each week.
-type Box struct {
-	ID       uint64
-	Relays   []string
-	Spares   []string // read too, and posted to only if no other relay takes a letter
-	Secrets  []demes.Hash
-	Personal []demes.Hash // further secrets to read there; their letters go to StepPersonal
-	Position              // as it was passed to SetPositions
-}
-
-// Plan returns the store-and-forward queues that the caller has to read from the relays, with their secrets. It
-// lists none unless this device is listening.
-func (m *Mailbox) Plan() Plan {
-	p := Plan{Version: m.version}
-	if m.phase().reads() == readsNothing {
-		return p
-	}
-	week := weekOf(m.wall())
-	add := func(b *box) {
-		first := max(b.Week+wire.SecretWeeks, week+1) - wire.SecretWeeks
-		one := Box{ID: b.ID, Relays: b.Relays, Spares: m.sparesFor(b), Secrets: []demes.Hash{b.secretIn(first)}, Position: b.Position}
-		for w := first; w <= week; w++ { // another clock may be a week ahead
-			one.Secrets = append(one.Secrets, wire.NextSecret(one.Secrets[len(one.Secrets)-1]))
-		}
-		p.Boxes = append(p.Boxes, one)
-	}
-	for _, l := range m.stored.distinctLeads(week) {
-		add(&l.box)
-	}
-	for _, b := range m.stored.Boxes {
-		if len(b.Relays) > 0 {
-			add(b)
-			p.Invites.Relays = union(b.Relays, p.Invites.Relays)
-		}
-	}
-	p.Boxes[len(p.Boxes)-1].Personal = m.personalSecrets(m.facts.Self())
-	if m.phase().reads() == readsAll {
-		p.Invites.Relays, p.Invites.Secrets = union(p.Invites.Relays, m.choice.relays), m.joinBoxes.Secrets()
-		p.Invites.Position = m.stored.InvitesRead.For(p.Invites.Secrets)
-	}
-	return p
-}
-
-// newest returns the chat's most recent box (message queue at the relays), or nil if there is none.
-func (k *storedState) newest() *box {
-	if n := len(k.Boxes); n > 0 {
-		return k.Boxes[n-1]
-	}
-	return nil
-}
-
-// Relays returns the relay URLs of the chat's mailbox, or nil if it has none.
-func (m *Mailbox) Relays() []string {
-	if b := m.stored.newest(); b != nil {
-		return b.Relays
-	}
-	return nil
-}
-
-// ProvisionalRelays returns the relay URLs that the chat will use once the given unsettled (uncommitted) changes
-// are committed.
-func (m *Mailbox) ProvisionalRelays(unsettled []feature.Change) []string {
-	relays := m.Relays()
-	for _, c := range unsettled {
-		if change := m.relayChoiceIn(c); change != nil {
-			relays = change.GetRelays()
-		}
-	}
-	return relays
-}
-
-// relayChoiceIn returns the choice of relays that an unsettled change makes for this device, or nil.
-func (m *Mailbox) relayChoiceIn(c feature.Change) *wire.Mailbox {
-	change := c.Says.GetBoard().GetMailbox()
-	if change == nil || change.GetRenews() || m.isShutOut(c.Event.ID.Device) {
-		return nil
-	}
-	return change
-}
-
-// MaySetRelays reports whether the user may change the relays of the chat's mailbox.
-func (m *Mailbox) MaySetRelays() bool {
-	return m.outbox.CheckWritable() == nil && m.roster.MayChooseRelays(m.facts.Self(), 0)
-}
-
-// CheckSetRelays returns an error if the user may not change the relays of the chat's mailbox.
-func (m *Mailbox) CheckSetRelays() error {
-	if err := m.outbox.CheckWritable(); err != nil || m.MaySetRelays() {
-		return err
-	}
-	return feature.AdminsOnly()
-}
-
-// SetRelays gives the chat a mailbox at the given relays and spare relays. An empty list turns the mailbox off.
-func (m *Mailbox) SetRelays(relays []string, spares ...string) error {
-	if err := m.CheckSetRelays(); err != nil {
-		return err
-	}
-	if err := cmp.Or(CheckRelays(relays), CheckRelays(spares)); err != nil {
-		return err
-	}
-	unsettled := m.contents.Views().Provisional().Unsettled
-	if slices.Equal(relays, m.ProvisionalRelays(unsettled)) && slices.Equal(spares, m.ProvisionalSpares(unsettled)) {
-		return nil
-	}
-	return m.submitBox(&wire.Mailbox{Relays: relays, Spares: spares})
-}
-
-// CheckRelays returns an error if relays is not a valid list of relay addresses for a mailbox.
-func CheckRelays(relays []string) error {
-	if !wire.ValidRelays(relays) {
-		return demes.ProblemOf(demes.CodeBadInput, "These servers cannot be used", demes.Wordsf("A mailbox has at most %d servers, with addresses of up to 200 characters.", demes.MaxRelays))
-	}
-	return nil
-}
-
-// submitBox proposes that the chat switch to a new box (message queue at the relays). It writes a fresh secret
-// into the given change, and submits the change as an event.
-func (m *Mailbox) submitBox(change *wire.Mailbox) error {
-	change.Secret, change.Week = m.newSecret(), weekOf(m.wall())
-	amend := wire.BoardAmend(&wire.BoardChange{Kind: &wire.BoardChange_Mailbox{Mailbox: change}})
-	_, err := m.outbox.SubmitContent(demes.KindAmend, &wire.MessageContent{Amend: amend}, "")
-	return err
-}
-
-// boxSettled switches the chat to a new box (message queue at the relays). It is called when the event that
-// creates the box is settled (committed) at the given log index. The caller has already checked the author's
-// permission.
-func (m *Mailbox) boxSettled(e *demes.Event, change *wire.Mailbox, index uint64) {
-	author, k := e.ID.Device, &m.stored
-	info := &wire.Mailbox{Relays: change.GetRelays(), Spares: change.GetSpares(), Secret: change.GetSecret(), Week: change.GetWeek(), Index: index, Seen: m.roster.SeenBy(e)}
-	if change.GetRenews() {
-		m.addRenewal(author, info)
-		return
-	}
-	var outdated []*box // they have kept the relays that this choice replaces
-	if !m.isShutOut(author) {
-		outdated = k.cutRenewalsAfter(index)
-	}
-	m.addOrDeferBox(author, info)
-	for _, b := range outdated {
-		m.addRenewal(author, b.wireAt(0))
-		k.Reposted, k.Asked = 0, nil // nobody has read what this device posted there
-	}
-}
-
-// addRenewal adds a box with a new secret, and the relays of the box before it.
-func (m *Mailbox) addRenewal(author demes.DeviceID, info *wire.Mailbox) {
-	last, chooser := m.stored.newest(), author
-	if m.stored.isDeferring() {
-		last, chooser = &m.stored.Deferred.box, m.stored.Deferred.Author
-	}
-	// A rotation whose author knew less of the log is no improvement. Hosts of different lines would otherwise answer
-	// each other's rotations forever.
-	if last == nil || len(last.Relays) == 0 || info.GetSeen() < last.Seen {
-		return
-	}
-	info.Relays, info.Spares, info.Renews = last.Relays, last.Spares, true
-	m.addOrDeferBox(chooser, info)
-}
-
-// cutRenewalsAfter removes and returns the boxes after a log index, if all are renewals of a box before that index.
-// There are such boxes if the content of the entry at that index arrives after theirs.
-func (k *storedState) cutRenewalsAfter(index uint64) []*box {
-	at := slices.IndexFunc(k.Boxes, func(b *box) bool { return b.Index >= index })
-	if at <= 0 || k.Boxes[at].Index == index {
-		return nil
-	}
-	later := slices.Clone(k.Boxes[at:])
-	if slices.ContainsFunc(later, func(b *box) bool { return !b.Renews }) {
-		return nil
-	}
-	k.Boxes = k.Boxes[:at]
-	return later
-}
-
-func (m *Mailbox) newBox(info *wire.Mailbox) *box {
-	return &box{
-		ID: journal.ReadNumber(m.newSecret()), Relays: info.GetRelays(), Spares: wire.SparesOf(info),
-		Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen(), Since: m.wall(),
-		Renews: info.GetRenews(),
-	}
-}
-
-// addBox makes the given store-and-forward queue the chat's current one, unless a later queue is already known. If
-// there are then more than maxBoxes queues, it evicts the oldest.
-func (m *Mailbox) addBox(info *wire.Mailbox) {
-	b := m.newBox(info)
-	k, last := &m.stored, m.stored.newest()
-	switch week := min(b.Week, weekOf(m.wall())+1); {
-	case last == nil:
-		k.Order, k.Settled = min(b.Index, m.facts.State().Head.Index), min(b.Index, m.facts.State().Head.Index)
-		k.Began, k.Reposted, k.Unheard = uint64(max(m.wall(), 0)), m.wall(), b.Index
-		k.Line = m.facts.State().Head.Line
-	case b.Index == last.Index && last.Week > week && b.Week == week: // this device's clock was ahead, and it has deleted secrets too early
-		k.Boxes = k.Boxes[:len(k.Boxes)-1]
-	case b.Index <= last.Index:
-		return
-	case last.secretIn(week) == b.secretIn(last.Week): // the log was rolled back, and its amend has settled again
-		last.Index, last.Unsettled, k.changed = b.Index, false, true
-		return
-	case len(last.Relays) == 0 && k.lastOpen() != nil: // a member who was away all the time still reads the previous box
-		m.endOffPeriod(b)
-	case len(last.Relays) == 0: // what was written while it was off stays out of it
-		k.Boxes, k.Order, k.Settled, k.Vouches, k.Unheard = nil, b.Index, b.Index, false, b.Index
-		k.Inventory = inventory.Inventory{}
-	}
-	k.recordRelayChange(k.lastOpen(), b)
-	k.Boxes = append(k.Boxes[max(0, len(k.Boxes)+1-maxBoxes):], b)
-	m.week, m.skipsOldBoxes, k.changed = 0, false, true
-	k.DrainsUntil = 0
-	if len(b.Relays) == 0 {
-		k.DrainsUntil = m.wall() + letterTTL
-	}
-	k.OwesLetter = k.OwesLetter || !m.peers.AnyMemberConnected() // it confirms the box
-	m.stragglers.forget()
-	m.planChanged()
-	m.publishStatus()
-	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
-}
-
-// endOffPeriod prepares for the box that follows a mailbox that is off. No member is known to read that until it has
-// the box's amend.
-func (m *Mailbox) endOffPeriod(next *box) {
-	k := &m.stored
-	m.readers.updateRecipients()
-	k.RelaysAt, k.Unheard = next.Index, next.Index
-	k.rewind(max(m.readers.acknowledgedIndex()+1, m.facts.Log().First()) - 1)
-	// No secret is renewed while the mailbox is off, so a former member may know the last one.
-	if len(next.Relays) > 0 && k.lastOpen().isStale(m.facts.State()) {
-		k.Reposted = 0 // a repetition posts the entries since then to next, and sends pointers to it
-		return
-	}
-	k.Boxes = k.Boxes[:len(k.Boxes)-1] // the box before gets those entries
-}
-
-// expireWeekly renews the Plan and deletes what has expired: once per week, and after a box was added.
-func (m *Mailbox) expireWeekly() {
-	now, confirmed := weekOf(m.wall()), weekOf(m.confirmedTime())
-	isNewWeek := now != m.week
-	if !isNewWeek && confirmed == m.expired {
-		return
-	}
-	m.week, m.expired = now, confirmed
-	changesPlan := m.deleteExpired(m.confirmedTime())
-	if changesPlan || isNewWeek {
-		m.planChanged()
-		m.publishStatus()
-	}
-}
-
-// deleteExpired deletes the secrets, and the old boxes, that no member needs at a Unix time in ms.
-func (m *Mailbox) deleteExpired(now int64) (changesPlan bool) {
-	k := &m.stored
-	for len(k.Boxes) > 1 {
-		next := k.Boxes[1]
-		if now-next.Since < 2*wire.WeekMs || k.Boxes[0] == k.lastOpen() || k.hasReadersBefore(next) {
-			break
-		}
-		k.Boxes, k.changed, changesPlan = k.Boxes[1:], true, true
-	}
-	for _, b := range k.allBoxes() {
-		k.changed = b.deleteOldSecrets(weekOf(now)) || k.changed
-	}
-	if k.LinkRelays != nil && now-k.LinkAt > linkRelaysTTL {
-		k.LinkRelays, changesPlan = nil, true
-	}
-	return changesPlan
-}
-
-// hasReadersBefore reports whether some device may still post to a box before b.
-func (k *storedState) hasReadersBefore(b *box) bool {
-	for _, r := range k.everybody() {
-		if !r.reads(b) && !r.KnowsOut {
-			return true
-		}
-	}
-	return false
-}
-
-// deleteOldSecrets advances the stored secret to the oldest week that is still read, and reports whether it did.
-func (b *box) deleteOldSecrets(now uint32) bool {
-	if b.Week >= now || now-b.Week < wire.SecretWeeks {
-		return false
-	}
-	secret := b.secretIn(now + 1 - wire.SecretWeeks)
-	b.Secret, b.Week = secret[:], now+1-wire.SecretWeeks
-	return true
-}
-
-// rotateSecret proposes a new secret for the chat's message queue at the relays, if a former member may know the
-// current secret. The Raft leader proposes at once, other members after a random delay.
-func (m *Mailbox) rotateSecret() {
-	mustRotate := m.stored.newest().isStale(m.facts.State()) && m.outbox.CheckWritable() == nil && !m.roster.IsSilent()
-	if !mustRotate || m.isLeftBehind() || m.facts.Config().Planted.Has(planted.Unrenewed) {
-		m.renewAt = 0
-		return
-	}
-	if m.renewAt == 0 {
-		m.renewAt = m.now()
-		if !m.hosts.Raft().IsHost() && !m.council.Leads() {
-			m.renewAt += rotateDelay + m.jitter(2*rotateDelay)
-		}
-	}
-	if m.now() < m.renewAt {
-		return
-	}
-	m.renewAt = m.now() + 3*rotateDelay
-	isUnderWay := func(c feature.Change) bool { return c.Says.GetBoard().GetMailbox() != nil }
-	if !slices.ContainsFunc(m.contents.Views().Provisional().Unsettled, isUnderWay) {
-		_ = m.submitBox(&wire.Mailbox{Renews: true}) // retried at renewAt
-	}
-}
-
-// isStale reports whether a former member may know this relay queue's secret.
-func (b *box) isStale(state *ledger.State) bool {
-	for _, gone := range state.Gone {
-		if !gone.Keeper && gone.Index > b.Seen {
-			return len(b.Relays) > 0
-		}
-	}
-	return false
-}
-
-// Unsettle handles a rollback of the chat's log, by lowering every log index that the Mailbox has stored to at
-// most the given index.
-func (m *Mailbox) Unsettle(to uint64) {
-	k := &m.stored
-	// Cap the indexes, so that a box created by a later entry supersedes the known boxes.
-	for _, b := range k.Boxes {
-		b.Unsettled = b.Unsettled || b.Index > to
-		b.Index, b.Seen, b.Proof = min(b.Index, to), min(b.Seen, to), signedHead{}
-	}
-	for _, r := range k.Recipients {
-		r.Index, r.Box = min(r.Index, to), min(r.Box, to)
-	}
-	m.persist() // first, because the deferred box may be the only one
-	if k.Deferred != nil && k.Deferred.Index > to {
-		k.Deferred = nil
-	}
-	k.Cut = cutOrder{}
-	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)
-	k.Signed = signedHead{}
-	m.unmarkOrder(to)
-	m.readers.recent, m.inbox.order = recentMessages{}, 0
-}
-
 // wireAt encodes this relay queue's URLs and current weekly secret for another member. now is in Unix ms.
 func (b *box) wireAt(now int64) *wire.Mailbox {
 	week := max(weekOf(now), b.Week)
@@ -417,78 +41,286 @@ func (b *box) wireAt(now int64) *wire.Mailbox {
 	return &wire.Mailbox{Relays: b.Relays, Spares: b.Spares, Secret: secret[:], Week: week, Index: b.Index, Seen: b.Seen}
 }
 
+// Boxes knows where letters go: the chat's boxes with their relays and secrets, and whether the user allows
+// contacting them.
+//
+// Invariants:
+//   - There are at most maxBoxes boxes, in the order of their log indexes. The mailbox is off if the newest has no relays.
+//   - A device has named at most one of the leads. No letter but a hail goes to a lead, and none to a deferred box.
+//   - The confirmed time never decreases, and a secret is deleted only by that time.
+//   - The version only grows, and positions is of the current version.
+type Boxes struct {
+	localLog
+	roster *session.Roster
+	peers  *session.Peers
+	hosts  *session.Hosts
+	out    *session.Turn
+
+	outbox   *outbox.Outbox
+	contents *contents.Contents
+	council  *mailraft.Raft
+
+	signals *signals
+
+	stored storedBoxes
+
+	enabled      bool  // the user allows contacting relays
+	partingUntil int64 // Mono ms; see SayFarewell
+	servers      Servers
+	choice       choice
+
+	version   uint64              // counts the changes of the Plan
+	positions map[uint64]Position // that are not stored yet, by the IDs of their boxes
+
+	week    uint32 // for which the Plan was made
+	expired uint32 // the confirmed week of the last deleteExpired
+	renewAt int64  // Mono ms when this device rotates the secret; 0: no rotation is needed
+	boxSent session.PerPeer[int64]
+}
+
+// storedBoxes is the part of Boxes that survives a restart.
+type storedBoxes struct {
+	Boxes        []*box          // oldest first
+	Deferred     *deferredBox    `json:",omitempty"`
+	Leads        []*lead         `json:",omitempty"`
+	ConfirmedAt  int64           `json:",omitempty"` // the confirmed time in Unix ms; see clock.go
+	InvitesRead  invitesPosition `json:",omitzero"`
+	Unheard      uint64          // log index at which the mailbox was turned on, until another member knows of it; then 0
+	RelaysAt     uint64          `json:",omitempty"` // log index at which the relays last changed
+	SparesAt     uint64          `json:",omitempty"` // the same for the spare relays
+	OnSpares     bool            `json:",omitempty"` // only a spare relay has taken this device's last letter
+	FormerRelays []string        `json:",omitempty"` // newest first
+	LinkRelays   []string        `json:",omitempty"` // of the last invite link that the user opened
+	LinkAt       int64           `json:",omitempty"` // Unix ms
+	DrainsUntil  int64           `json:",omitempty"` // Unix ms at which the last read of a mailbox that is off is given up; 0: it is done
+}
+
+// HasAny reports whether the chat has a box in use or a deferred one. Otherwise nothing is persisted.
+func (bs *Boxes) HasAny() bool { return len(bs.stored.Boxes) > 0 || bs.stored.Deferred != nil }
+
+// newest returns the chat's most recent box (message queue at the relays), or nil if there is none.
+func (bs *Boxes) newest() *box {
+	if n := len(bs.stored.Boxes); n > 0 {
+		return bs.stored.Boxes[n-1]
+	}
+	return nil
+}
+
+// lastOpen returns the newest box that has relays, or nil.
+func (bs *Boxes) lastOpen() *box {
+	for _, b := range slices.Backward(bs.stored.Boxes) {
+		if len(b.Relays) > 0 {
+			return b
+		}
+	}
+	return nil
+}
+
+// allBoxes returns every box whose secret is stored.
+func (bs *Boxes) allBoxes() []*box {
+	all := slices.Clone(bs.stored.Boxes)
+	for _, l := range bs.stored.Leads {
+		all = append(all, &l.box)
+	}
+	if bs.stored.Deferred != nil {
+		all = append(all, &bs.stored.Deferred.box)
+	}
+	return all
+}
+
+// postingBox returns the box that gets the letters meant for the box at position at. That is an earlier one if the
+// secret was renewed in a line that this device has left, because the members here may not know it.
+func (bs *Boxes) postingBox(at int) *box {
+	for at > 0 && bs.stored.Boxes[at].Unsettled && slices.Equal(bs.stored.Boxes[at].Relays, bs.stored.Boxes[at-1].Relays) {
+		at--
+	}
+	return bs.stored.Boxes[at]
+}
+
+// Relays returns the relay URLs of the chat's mailbox, or nil if it has none.
+func (bs *Boxes) Relays() []string {
+	if b := bs.newest(); b != nil {
+		return b.Relays
+	}
+	return nil
+}
+
+// IsEnabled returns what SetEnabled has set.
+func (bs *Boxes) IsEnabled() bool { return bs.enabled }
+
+// IsOn reports whether the chat has relays and the user allows this device to contact them.
+func (bs *Boxes) IsOn() bool { return bs.enabled && len(bs.Relays()) > 0 }
+
+// Version returns a counter that increases whenever the set of store-and-forward queues to read from the relays
+// changes; see Plan. The counter is 0 if the chat has never had such a queue.
+func (bs *Boxes) Version() uint64 { return bs.version }
+
+// planChanged increments the Version counter, to signal that the set of store-and-forward queues to read from the
+// relays has changed. It does nothing if the chat has never had such a queue.
+func (bs *Boxes) planChanged() {
+	if len(bs.stored.Boxes) > 0 || bs.version > 0 {
+		bs.version++
+	}
+	bs.positions = nil
+}
+
+// persist makes the next Save store the state. A chat without a mailbox stores none.
+func (bs *Boxes) persist() {
+	if bs.HasAny() {
+		bs.signals.markChanged()
+	}
+}
+
+func (bs *Boxes) newBox(info *wire.Mailbox) *box {
+	return &box{
+		ID: journal.ReadNumber(bs.newSecret()), Relays: info.GetRelays(), Spares: wire.SparesOf(info),
+		Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen(), Since: bs.wall(),
+		Renews: info.GetRenews(),
+	}
+}
+
+// cutRenewalsAfter removes and returns the boxes after a log index, if all are renewals of a box before that index.
+// There are such boxes if the content of the entry at that index arrives after theirs.
+func (bs *Boxes) cutRenewalsAfter(index uint64) []*box {
+	at := slices.IndexFunc(bs.stored.Boxes, func(b *box) bool { return b.Index >= index })
+	if at <= 0 || bs.stored.Boxes[at].Index == index {
+		return nil
+	}
+	later := slices.Clone(bs.stored.Boxes[at:])
+	if slices.ContainsFunc(later, func(b *box) bool { return !b.Renews }) {
+		return nil
+	}
+	bs.stored.Boxes = bs.stored.Boxes[:at]
+	return later
+}
+
+// IsUnannounced reports whether no other member knows yet that the chat uses store-and-forward relays, so that
+// nobody would read a post there.
+func (bs *Boxes) IsUnannounced() bool { return bs.stored.Unheard != 0 }
+
 // ForBase returns the store-and-forward queues to include in a new member's base (join snapshot). The member's log
 // starts at the given index.
-func (m *Mailbox) ForBase(index uint64) (out []*wire.Mailbox) {
-	for _, b := range m.stored.Boxes {
+func (bs *Boxes) ForBase(index uint64) (out []*wire.Mailbox) {
+	for _, b := range bs.stored.Boxes {
 		if b.Index <= index {
 			out = nil
 		}
-		out = append(out, b.wireAt(m.wall()))
+		out = append(out, b.wireAt(bs.wall()))
 	}
 	return out
 }
 
-// InitFromBase initializes the mailbox from the base (snapshot) that this device received on joining the chat. It
-// replaces any state left from an earlier membership. The secrets of the device's MLS key package may be nil.
-func (m *Mailbox) InitFromBase(base *wire.Base, secrets *mls.KeyPackageSecrets) {
-	for _, info := range base.GetMailboxes()[:min(len(base.GetMailboxes()), maxBoxes)] {
-		if wire.ValidMailbox(info) {
-			m.addBox(info)
-		}
-	}
-	k, head := &m.stored, m.facts.State().Head.Index
-	k.Order, k.Settled, k.changed = head, head, true
-	if secrets != nil && len(k.Boxes) > 0 {
-		stored, _ := secrets.MarshalBinary() // on failure, the history is requested later
-		k.Seed, k.AskedAt = wire.JoinSeed(stored), m.wall()
-	}
-}
-
 // SendBox tells a member how to access the chat's current box (message queue at the relays), by sending its URLs
 // and secret. It does so once per connection.
-func (m *Mailbox) SendBox(to demes.DeviceID) {
+func (bs *Boxes) SendBox(to demes.DeviceID) {
 	// The URLs and the secret are also in the log, but the member may have missed them there for lack of MLS keys.
-	b, peers := m.stored.newest(), m.peers
-	unsent := b != nil && m.boxSent.Get(to) != peers.Peer(to).Since()
-	if !unsent || peers.SettledBy(to) < b.Index || m.roster.IsOut(to) {
+	b, peers := bs.newest(), bs.peers
+	unsent := b != nil && bs.boxSent.Get(to) != peers.Peer(to).Since()
+	if !unsent || peers.SettledBy(to) < b.Index || bs.roster.IsOut(to) {
 		return
 	}
-	*m.boxSent.Of(to) = peers.Peer(to).Since()
-	info := b.wireAt(m.wall())
-	info.Unread = !m.enabled
+	*bs.boxSent.Of(to) = peers.Peer(to).Since()
+	info := b.wireAt(bs.wall())
+	info.Unread = !bs.enabled
 	peers.Send(to, &wire.Frame{Kind: &wire.Frame_Mailbox{Mailbox: info}})
-}
-
-// StepMailbox handles a member's direct announcement of the chat's current store-and-forward queue. If the
-// announcement is acceptable, this device switches to that queue.
-func (m *Mailbox) StepMailbox(from demes.DeviceID, info *wire.Mailbox) {
-	m.acceptBox(from, info, false)
-	if len(m.stored.Boxes) > 0 && m.facts.State().IsMember(from) {
-		m.readers.recordUnread(m.readers.recipient(from), info.GetUnread())
-	}
-}
-
-// acceptBox switches to a box that a member has named, if that is acceptable. With anyRelays, it is even if the
-// member may not choose relays.
-func (m *Mailbox) acceptBox(from demes.DeviceID, info *wire.Mailbox, anyRelays bool) {
-	isPossible := info.GetSeen() <= info.GetIndex() && info.GetIndex() <= m.facts.State().Head.Index
-	// The announcement cannot be verified against the log, so only a member who may choose relays can change them.
-	keepsRelays, mayChoose := slices.Equal(info.GetRelays(), m.Relays()), anyRelays || m.roster.MayChooseRelays(from, 0)
-	mayTell := m.stored.newest() == nil || keepsRelays || mayChoose || m.mayHaveMissedReopening(info)
-	if keepsRelays && (!mayChoose || len(info.GetSpares()) == 0) { // a stored box may lack its spares
-		info = &wire.Mailbox{Relays: m.Relays(), Spares: m.Spares(), Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen()}
-	}
-	if !wire.ValidMailbox(info) || !isPossible || !mayTell {
-		return
-	}
-	if m.contents.Standing(from).Allows(policy.Arrange) && !m.roster.IsOut(from) && !m.facts.IsKeeper() {
-		m.addBox(info)
-	}
 }
 
 // mayHaveMissedReopening reports whether a box may have turned the mailbox on before this device's log begins. The
 // member who welcomed it may not have read that amend, and this device can ask nobody while the mailbox is off.
-func (m *Mailbox) mayHaveMissedReopening(info *wire.Mailbox) bool {
-	return len(m.Relays()) == 0 && info.GetIndex() < m.facts.Log().First()
+func (bs *Boxes) mayHaveMissedReopening(info *wire.Mailbox) bool {
+	return len(bs.Relays()) == 0 && info.GetIndex() < bs.facts.Log().First()
 }
+
+// add makes a box the newest, and evicts the oldest if there are more than maxBoxes.
+func (bs *Boxes) add(b *box) {
+	bs.recordRelayChange(bs.lastOpen(), b)
+	bs.stored.Boxes = append(bs.stored.Boxes[max(0, len(bs.stored.Boxes)+1-maxBoxes):], b)
+	bs.week, bs.stored.DrainsUntil = 0, 0
+	if len(b.Relays) == 0 {
+		bs.beginDrain()
+	}
+	bs.signals.markChanged()
+}
+
+func (bs *Boxes) dropNewest() { bs.stored.Boxes = bs.stored.Boxes[:len(bs.stored.Boxes)-1] }
+
+func (bs *Boxes) dropAll() { bs.stored.Boxes = nil }
+
+// resettleNewest records that the amend of the newest box has settled again, after a rollback.
+func (bs *Boxes) resettleNewest(index uint64) {
+	b := bs.newest()
+	b.Index, b.Unsettled = index, false
+	bs.signals.markChanged()
+}
+
+// backdate lets another box at the same log index supersede b.
+func (bs *Boxes) backdate(b *box) { b.Index-- }
+
+// recordProof gives a signed head to the boxes that it is the first of its line to reach.
+func (bs *Boxes) recordProof(head signedHead) {
+	for _, b := range bs.stored.Boxes {
+		lacksProof := b.Proof.Raw == nil || b.Proof.Line != head.Line
+		if lacksProof && b.Index <= head.Index {
+			b.Proof = head
+		}
+	}
+}
+
+// unsettle caps the log indexes after a rollback, so that a box created by a later entry supersedes the known boxes.
+func (bs *Boxes) unsettle(to uint64) {
+	k := &bs.stored
+	for _, b := range k.Boxes {
+		b.Unsettled = b.Unsettled || b.Index > to
+		b.Index, b.Seen, b.Proof = min(b.Index, to), min(b.Seen, to), signedHead{}
+	}
+	bs.persist() // first, because the deferred box may be the only one
+	if k.Deferred != nil && k.Deferred.Index > to {
+		k.Deferred = nil
+	}
+	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)
+}
+
+// markUnannounced records that no other member is known to read the relays that were chosen at a log index.
+func (bs *Boxes) markUnannounced(index uint64) { bs.stored.Unheard = index }
+
+// markAnnounced records that one does.
+func (bs *Boxes) markAnnounced() {
+	bs.stored.Unheard = 0
+	bs.signals.markChanged()
+}
+
+// reopenAt records that a mailbox that was off gets new relays at a log index.
+func (bs *Boxes) reopenAt(index uint64) { bs.stored.RelaysAt, bs.stored.Unheard = index, index }
+
+// beginDrain has a mailbox that is off read once more, unless its letters expire first.
+func (bs *Boxes) beginDrain() {
+	bs.stored.DrainsUntil = bs.wall() + letterTTL
+	bs.signals.markChanged()
+}
+
+// endDrain records that a mailbox that is off was read to its end.
+func (bs *Boxes) endDrain() {
+	if bs.stored.DrainsUntil != 0 {
+		bs.stored.DrainsUntil = 0
+		bs.signals.markChanged()
+	}
+}
+
+// setEnabled records the user's consent, which ends a parting.
+func (bs *Boxes) setEnabled(enabled bool) { bs.enabled, bs.partingUntil = enabled, 0 }
+
+// beginParting records that the user is about to withdraw the consent.
+func (bs *Boxes) beginParting() { bs.partingUntil = bs.now() + partingTimeout }
+
+// sendBoxToAll sends the newest box to the connected members again.
+func (bs *Boxes) sendBoxToAll() {
+	for _, d := range bs.peers.ConnectedMembers() {
+		*bs.boxSent.Of(d) = 0
+		bs.SendBox(d)
+	}
+}
+
+// markRestored gives the boxes that were loaded from the disk their first Version.
+func (bs *Boxes) markRestored() { bs.version++ }
+
+func (bs *Boxes) reset() { bs.stored = storedBoxes{} }

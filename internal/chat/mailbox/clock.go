@@ -1,8 +1,6 @@
 package mailbox
 
 import (
-	"slices"
-
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -29,98 +27,54 @@ func (c *clock) correct(local int64) int64 {
 	return local - c.ahead
 }
 
-// SetRelayTime records the latest time that the relays of the newest box tell, in Unix ms. Call it before SetRead.
-func (m *Mailbox) SetRelayTime(at int64) {
-	if len(m.stored.Boxes) == 0 {
-		return
+// confirmedTime returns the Unix ms by which secrets are deleted.
+func (bs *Boxes) confirmedTime() int64 { return min(bs.stored.ConfirmedAt, bs.wall()) }
+
+// confirmTime records that a Unix time in ms has come, by the word of a relay or of another device.
+func (bs *Boxes) confirmTime(at int64) {
+	if bs.stored.ConfirmedAt == 0 {
+		at = max(at, int64(bs.newest().Week)*wire.WeekMs)
 	}
-	m.confirmTime(at)
-	local, c := m.facts.Now().Wall, m.clock
+	at = max(min(at, bs.facts.Now().Wall), bs.stored.ConfirmedAt)
+	if at/day != bs.stored.ConfirmedAt/day {
+		bs.signals.markChanged()
+	}
+	bs.stored.ConfirmedAt = at
+}
+
+// correctClock confirms the time that the relays tell, in Unix ms, and measures by how much the local clock is ahead.
+func (bs *Boxes) correctClock(at int64) {
+	bs.confirmTime(at)
+	local, c := bs.facts.Now().Wall, bs.clock
 	c.ahead, c.measuredAt = 0, local
-	isCredible := at >= m.stored.ConfirmedAt-maxClockError
+	isCredible := at >= bs.stored.ConfirmedAt-maxClockError
 	if isCredible && local-at > maxClockError {
 		c.ahead = local - at
 	}
-	m.reviewClock()
 }
 
-// confirmedTime returns the Unix ms by which secrets are deleted.
-func (m *Mailbox) confirmedTime() int64 { return min(m.stored.ConfirmedAt, m.wall()) }
-
-// confirmTime records that a Unix time in ms has come, by the word of a relay or of another device.
-func (m *Mailbox) confirmTime(at int64) {
-	k := &m.stored
-	if k.ConfirmedAt == 0 {
-		at = max(at, int64(k.newest().Week)*wire.WeekMs)
-	}
-	at = max(min(at, m.facts.Now().Wall), k.ConfirmedAt)
-	k.changed = k.changed || at/day != k.ConfirmedAt/day
-	k.ConfirmedAt = at
-}
-
-// reviewClock adds the running time to the confirmed time, and handles a clock that was set back.
-func (m *Mailbox) reviewClock() {
-	c, k := m.clock, &m.stored
+// confirmRunningTime adds the time since markClockReviewed to the confirmed time.
+func (bs *Boxes) confirmRunningTime() {
+	c := bs.clock
 	if c.reviewedAt == 0 {
-		c.reviewedAt = m.now()
+		c.reviewedAt = bs.now()
 	}
-	m.confirmTime(k.ConfirmedAt + m.now() - c.reviewedAt)
-	now := max(m.wall(), k.ConfirmedAt) // a date that is behind must not age what is stored
-	hasFutureState := max(k.ReadAt, k.Reposted) > now+maxClockError
-	if hasFutureState {
-		m.discardFuture(now)
-	}
-	if hasFutureState || weekOf(m.wall()) < c.week {
-		m.reopenBoxes()
-	}
-	c.reviewedAt, c.week = m.now(), weekOf(m.wall())
+	bs.confirmTime(bs.stored.ConfirmedAt + bs.now() - c.reviewedAt)
 }
 
-// discardFuture takes back what this device has stored while its date was ahead. It has then read and posted under
-// secrets that nobody else uses yet.
-func (m *Mailbox) discardFuture(now int64) {
-	k := &m.stored
-	times := []*int64{&k.ReadAt, &k.StaleBefore, &k.AskedAt, &k.PartAt, &k.WantedSince, &k.LineAt, &k.ContestedAt, &k.LinkAt}
-	for _, b := range k.allBoxes() {
-		b.Position = Position{}
-		times = append(times, &b.Since)
-	}
-	for _, r := range k.everybody() {
-		times = append(times, &r.WroteAt, &r.OwedSince, &r.OwedUntil, &r.Service.Since)
-	}
-	for _, at := range times {
-		*at = min(*at, now)
-	}
-	k.DrainsUntil = min(k.DrainsUntil, now+letterTTL)
-	k.Reposted, k.ResendAt, k.Asked, k.InvitesRead = 0, 0, nil, invitesPosition{}
-	k.OwesLetter, k.changed = true, true
-	m.inbox.mayHaveMissed = true // the time of the last real read is lost
+func (bs *Boxes) markClockReviewed() {
+	bs.clock.reviewedAt, bs.clock.week = bs.now(), weekOf(bs.wall())
 }
 
-// reopenBoxes has the caller read from the stored cursors again, because its own have passed letters under secrets that
-// were not in the Plan.
-func (m *Mailbox) reopenBoxes() {
-	k := &m.stored
-	for _, b := range k.allBoxes() {
-		id := journal.ReadNumber(m.newSecret())
-		if k.Cut.Box == b.ID {
-			k.Cut.Box = id
-		}
-		b.ID = id
+// discardFuture caps the stored times at now, and forgets how far the boxes were read.
+func (bs *Boxes) discardFuture(now int64) {
+	for _, b := range bs.allBoxes() {
+		b.Position, b.Since = Position{}, min(b.Since, now)
 	}
-	m.read, m.schedule.due = false, false
-	m.planChanged()
-	m.publishStatus()
+	bs.stored.InvitesRead = invitesPosition{}
+	bs.stored.LinkAt = min(bs.stored.LinkAt, now)
+	bs.stored.DrainsUntil = min(bs.stored.DrainsUntil, now+letterTTL)
 }
 
-// allBoxes returns every box whose secret is stored.
-func (k *storedState) allBoxes() []*box {
-	all := slices.Clone(k.Boxes)
-	for _, l := range k.Leads {
-		all = append(all, &l.box)
-	}
-	if k.Deferred != nil {
-		all = append(all, &k.Deferred.box)
-	}
-	return all
-}
+// renewID makes a box look new to the caller, who then reads it from its stored position.
+func (bs *Boxes) renewID(b *box) { b.ID = journal.ReadNumber(bs.newSecret()) }

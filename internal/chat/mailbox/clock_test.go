@@ -12,9 +12,8 @@ func loneMailbox(t *testing.T) (*Mailbox, func(ms int64)) {
 	log := sessiontest.Chat(t, 2)
 	s := sessiontest.As(log, log.A[1])
 	s.Wait(100 * wire.WeekMs)
-	m := &Mailbox{localLog: localLog{s.Facts, &clock{}}}
-	m.stored.Boxes = []*box{{Secret: make([]byte, 32), Week: weekOf(m.wall())}}
-	m.initParts()
+	m := mailboxOf(s)
+	m.boxes.stored.Boxes = []*box{{Secret: make([]byte, 32), Week: weekOf(m.wall())}}
 	m.reviewClock()
 	return m, s.Wait
 }
@@ -31,13 +30,13 @@ func TestSecretsAreDeletedOnceTheTimeIsConfirmed(t *testing.T) {
 		"by running":               {func(m *Mailbox) { m.clock.reviewedAt = m.now() - 10*wire.WeekMs }, 8},
 	} {
 		m, pass := loneMailbox(t)
-		b := m.stored.newest()
+		b := m.boxes.newest()
 		first := b.Week
 		pass(10 * wire.WeekMs)
 		*m.clock = clock{} // a restart
 		c.confirm(m)
 		m.reviewClock()
-		m.deleteExpired(m.confirmedTime())
+		m.boxes.deleteExpired(m.boxes.confirmedTime(), m.readers.hasReadersBefore)
 		if b.Week-first != c.weeksDeleted {
 			t.Errorf("confirmed %s: the secrets of %d weeks are deleted, want %d", name, b.Week-first, c.weeksDeleted)
 		}

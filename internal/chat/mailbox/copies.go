@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/proof"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -16,83 +19,135 @@ import (
 const maxProofs = 16
 
 // copyCheck holds the evidence on whether this device, or another, is an old copy of itself.
+//
+// Invariants:
+//   - Vouches begins only once this device is checked. It ends with a copy, or when the box is no longer read.
+//   - There are at most maxProofs forks.
 type copyCheck struct {
+	localLog
+	status *session.Status
+
+	voting     *voting.Voting
+	proofs     *proof.Proofs
+	stepEvents func(from demes.DeviceID, m *wire.Events) error
+
+	signals *signals
+	boxes   *Boxes
+	catchUp *CatchUp
+	phases  *phases
+
+	stored storedCopyCheck
+
 	marked   uint64         // the last event of this device that a member's letter names
 	answered bool           // a member has answered this device's request in this run
-	proofs   []*demes.Event // events whose sequence numbers are also used by different events in letters
+	forks    []*demes.Event // events whose sequence numbers are also used by different events in letters
+}
+
+// storedCopyCheck is the part of copyCheck that survives a restart.
+type storedCopyCheck struct {
+	Vouches bool   // the box would show if this device were an old copy
+	CopyID  string `json:",omitempty"` // the last copyID passed to SetEnabled
 }
 
 // checkCopy lets this device sign events and vote in Raft once the messages at the relays show that it is not an
 // outdated copy, such as a restored backup. It does nothing until all those messages have been read.
-func (m *Mailbox) checkCopy() {
-	facts := m.facts
-	knows := (m.stored.Vouches || m.copyCheck.answered) && m.copyCheck.marked <= m.lastSeqOf(facts.Self())
+func (cc *copyCheck) checkCopy() {
+	facts := cc.facts
+	knows := (cc.stored.Vouches || cc.answered) && cc.marked <= cc.lastSeqOf(facts.Self())
 	awaitsCheck := !facts.Checked() && facts.FatalError() == nil
-	if m.read && awaitsCheck && knows {
-		m.status.MarkChecked()
-		m.voting.Activate()
+	if cc.phases.read && awaitsCheck && knows {
+		cc.status.MarkChecked()
+		cc.voting.Activate()
 	}
 }
 
 // checkOwnLetter detects whether this device has lost state, as after a restore from a backup. It compares the
 // local state with a letter (mailbox message) that the device posted earlier. On a loss, the device stops voting
 // in Raft or stops the chat.
-func (m *Mailbox) checkOwnLetter(l *letter) {
-	facts := m.facts
+func (cc *copyCheck) checkOwnLetter(l *letter) {
+	facts := cc.facts
 	if facts.Config().Planted.Has(planted.Unread) {
 		return
 	}
 	// Letters are posted only after a disk sync, so a letter that is ahead of the local state proves a loss.
 	head := wire.GetHead(l.GetHave().GetHead())
-	if !facts.Checked() && m.voting.ForgotVote(head) && !m.proofs.MayHaveAbandoned(head) {
-		m.voting.GiveUpVote()
+	if !facts.Checked() && cc.voting.ForgotVote(head) && !cc.proofs.MayHaveAbandoned(head) {
+		cc.voting.GiveUpVote()
 	}
-	if own := markOf(l, facts.Self()); own.Seq > m.lastSeqOf(own.Device) || m.conflictingEvent(own) != nil {
-		m.status.StopAsOldCopy(demes.DeviceID{}, &demes.Event{ID: demes.EventID{Device: own.Device, Seq: own.Seq}})
+	if own := markOf(l, facts.Self()); own.Seq > cc.lastSeqOf(own.Device) || cc.conflictingEvent(own) != nil {
+		cc.status.StopAsOldCopy(demes.DeviceID{}, &demes.Event{ID: demes.EventID{Device: own.Device, Seq: own.Seq}})
 	}
 }
 
 // recordCopyEvidence records what another member's letter (store-and-forward message) says about this device.
 // checkCopy later uses that to tell whether this device is an outdated copy, such as a restored backup.
-func (m *Mailbox) recordCopyEvidence(l *letter) {
+func (cc *copyCheck) recordCopyEvidence(l *letter) {
 	// The evidence is the last event of this device that the member holds, and whether the letter answers this
 	// device's resend request.
-	m.copyCheck.marked = max(m.copyCheck.marked, markOf(l, m.facts.Self()).Seq)
-	if m.stored.Resend != 0 && slices.Contains(l.GetResent(), m.stored.Resend) {
-		m.stored.Resend, m.copyCheck.answered, m.stored.changed = 0, true, true
-		m.stored.OwesLetter = true // it confirms the answer
+	cc.marked = max(cc.marked, markOf(l, cc.facts.Self()).Seq)
+	if cc.catchUp.stored.Resend != 0 && slices.Contains(l.GetResent(), cc.catchUp.stored.Resend) {
+		cc.catchUp.endResend()
+		cc.answered = true
+		cc.signals.oweLetter() // it confirms the answer
 	}
 }
 
 // detectForks checks a letter (mailbox message) for forks: events that have the same ID as a local event but
 // differ from it. If this device's own events have forked, it stops the chat.
-func (m *Mailbox) detectForks(l *letter) {
+func (cc *copyCheck) detectForks(l *letter) {
 	for _, raw := range l.Events {
 		id := wire.GuessID(raw.GetBody())
-		mine := m.conflictingEvent(demes.Mark{Device: id.Device, Seq: id.Seq, Hash: demes.Sum(raw.GetBody())})
+		mine := cc.conflictingEvent(demes.Mark{Device: id.Device, Seq: id.Seq, Hash: demes.Sum(raw.GetBody())})
 		if mine == nil {
 			continue
 		}
 		e, err := wire.OpenEvent(raw)
 		switch {
 		case err != nil || e.ID != mine.ID || e.Chat != mine.Chat:
-		case id.Device == m.facts.Self():
+		case id.Device == cc.facts.Self():
 			// A clone of this device exists.
-			m.status.StopAsOldCopy(l.from, e)
-		case len(m.copyCheck.proofs) < maxProofs && l.from == id.Device:
-			_ = m.stepEvents(l.from, &wire.Events{Events: []*wire.Event{raw}}) // it reports the event as a fork
+			cc.status.StopAsOldCopy(l.from, e)
+		case len(cc.forks) < maxProofs && l.from == id.Device:
+			_ = cc.stepEvents(l.from, &wire.Events{Events: []*wire.Event{raw}}) // it reports the event as a fork
 			// The next letter carries the local version as proof.
-			m.copyCheck.proofs = append(m.copyCheck.proofs, mine)
-			m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
+			cc.forks = append(cc.forks, mine)
+			cc.signals.scheduleScan(batchDelay, allEvents)
 		}
 	}
 }
 
-// AwaitsMember reports whether this device may not sign, or cannot reach the newest box, until a member has answered
-// a request that a relay has.
-func (m *Mailbox) AwaitsMember() bool {
-	isPosted := m.stored.Resend != 0 && m.stored.Last >= uint64(m.stored.ResendAt)
-	awaitsCheck := isPosted && !m.facts.Checked()
-	hasHailed := m.isLeftBehind() && slices.ContainsFunc(m.stored.Leads, func(l *lead) bool { return l.isHailPosted })
-	return m.IsOn() && (awaitsCheck || hasHailed)
+// recordCopyID stores the copyID of SetEnabled, and reports whether it signals a new copy.
+func (cc *copyCheck) recordCopyID(copyID string) (isNew bool) {
+	if copyID == "" || copyID == cc.stored.CopyID {
+		return false
+	}
+	cc.stored.CopyID = copyID
+	if len(cc.boxes.stored.Boxes) > 0 {
+		cc.signals.markChanged()
+	}
+	return true
 }
+
+// distrustBox leaves the check to a member's answer to a new resend request.
+func (cc *copyCheck) distrustBox() {
+	if cc.stored.Vouches || cc.catchUp.stored.Resend != 0 {
+		cc.stopVouching()
+		cc.catchUp.endResend()
+	}
+}
+
+func (cc *copyCheck) stopVouching() { cc.stored.Vouches = false }
+
+// reviewVouching records whether this device has used the box ever since it was last checked.
+func (cc *copyCheck) reviewVouching() {
+	vouches := cc.phases.planned == readsAll && (cc.stored.Vouches || cc.facts.Checked())
+	if vouches != cc.stored.Vouches {
+		cc.stored.Vouches = vouches
+		cc.signals.markChanged()
+	}
+}
+
+// clearForks records that a letter has carried the proofs of forks.
+func (cc *copyCheck) clearForks() { cc.forks = nil }
+
+func (cc *copyCheck) reset() { cc.stored = storedCopyCheck{} }

@@ -17,7 +17,7 @@ func TestAWelcomeEnclosesAPendingMessageThatTheGuestCannotDecrypt(t *testing.T) 
 	log.Joins(ledgertest.NewAuthor(7))
 	s := sessiontest.As(log, author)
 	s.Hold(text)
-	m := &Mailbox{localLog: localLog{facts: s.Facts}}
+	m := mailboxOf(s)
 	refs := m.writtenUnawareOf(log.State.Head.Index)
 	if len(refs) != 1 || wire.GetRef(refs[0]) != text.ID {
 		t.Errorf("the welcome encloses %v, want only %v", refs, text.ID)

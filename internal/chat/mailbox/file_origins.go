@@ -5,16 +5,18 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/mailbox/parts"
 	"github.com/demes-chat/demes/internal/chat/receipts"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
 // LookUpFiles answers the parts.Planner, which runs beside the chat: what the messages say about some files, and which
 // of some devices are not served.
 func (m *Mailbox) LookUpFiles(files []parts.File, askers []demes.DeviceID) *parts.Lookup {
-	finder := &originFinder{mailbox: m}
-	found := &parts.Lookup{Origins: map[demes.Hash]parts.Origin{}, Unserved: slices.DeleteFunc(askers, m.mayServe)}
+	finder := &originFinder{facts: m.facts, contents: m.contents, receipts: m.receipts, readers: m.readers, writer: m.writer}
+	found := &parts.Lookup{Origins: map[demes.Hash]parts.Origin{}, Unserved: slices.DeleteFunc(askers, m.readers.mayServe)}
 	for _, f := range files {
 		found.Origins[f.ID] = finder.find(f)
 	}
@@ -23,20 +25,24 @@ func (m *Mailbox) LookUpFiles(files []parts.File, askers []demes.DeviceID) *part
 
 // originFinder looks up the messages of files, during one call.
 type originFinder struct {
-	mailbox *Mailbox
+	facts    *session.Facts
+	contents *contents.Contents
+	receipts *receipts.Receipts
+	readers  *Readers
+	writer   *Writer
 
 	people receipts.Audience // of this account's messages; read when it is first needed
 }
 
 func (of *originFinder) find(f parts.File) parts.Origin {
-	facts := of.mailbox.facts
-	v, found := of.mailbox.contents.Views().Find(f.Message)
+	facts := of.facts
+	v, found := of.contents.Views().Find(f.Message)
 	entry, stored, _ := facts.Store().Event(facts.ChatID(), f.Message) // an error ends the chat
 	if !found && (!stored || entry.Event == nil) {
 		return parts.Origin{}
 	}
 	if !found {
-		v = of.mailbox.contents.Views().Message(entry)
+		v = of.contents.Views().Message(entry)
 	}
 	o := originIn(v, f.ID)
 	if f.IsHidden {
@@ -61,7 +67,7 @@ func (of *originFinder) find(f parts.File) parts.Origin {
 	// A reader who finds a chunk before its message does not store it.
 	isPosted := facts.Mail().Has(f.Message.Seq)
 	isOfAnother := f.Message.Device != facts.Self()
-	needsNoPost := func() bool { return isSpread && !of.mailbox.HasUnpostedNews() }
+	needsNoPost := func() bool { return isSpread && !of.writer.HasUnpostedNews() }
 	o.IsOut = isOfAnother || isPosted || needsNoPost()
 	return o
 }
@@ -84,9 +90,9 @@ func originIn(v demes.MessageView, id demes.Hash) parts.Origin {
 
 // readersOf returns the members who may read the message at a log index, also in the history.
 func (of *originFinder) readersOf(index uint64) map[demes.DeviceID]parts.Reader {
-	state, readers := of.mailbox.facts.State(), map[demes.DeviceID]parts.Reader{}
+	state, readers := of.facts.State(), map[demes.DeviceID]parts.Reader{}
 	for d, member := range state.Members {
-		reader := parts.Reader{ReadsMail: of.mailbox.IsReadBy(d)}
+		reader := parts.Reader{ReadsMail: of.readers.IsReadBy(d)}
 		switch {
 		case member.Leaving:
 		case member.SinceIndex <= index:
@@ -105,7 +111,7 @@ func (of *originFinder) markAddressees(readers map[demes.DeviceID]parts.Reader, 
 		return
 	}
 	if of.people == nil {
-		of.people = of.mailbox.receipts.Audience(of.mailbox.facts.Self())
+		of.people = of.receipts.Audience(of.facts.Self())
 	}
 	for _, person := range of.people {
 		for _, d := range person.Devices {

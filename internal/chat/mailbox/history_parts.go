@@ -1,6 +1,8 @@
 package mailbox
 
 import (
+	"cmp"
+
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
@@ -30,10 +32,11 @@ type partBudget struct {
 	Spent int
 }
 
-// spend takes one part from the budget of the day of a Unix time in ms, and reports whether one was left.
-func (b *partBudget) spend(now int64) bool {
-	if b.Day != now/day {
-		*b = partBudget{Day: now / day}
+// spendPart takes one part from today's budget, and reports whether one was left.
+func (an *answers) spendPart() bool {
+	b, today := &an.stored.Parts, an.wall()/day
+	if b.Day != today {
+		*b = partBudget{Day: today}
 	}
 	if b.Spent >= dailyParts {
 		return false
@@ -45,39 +48,38 @@ func (b *partBudget) spend(now int64) bool {
 func isFinished(c *wire.HistoryCursor) bool { return c.GetEntry() == 0 && c.GetContent() == 0 }
 
 // queuePart queues the next part of some member's history, once the last one is posted. The members take turns.
-func (m *Mailbox) queuePart() {
-	k, s := &m.stored, &m.schedule
-	if s.partAt > m.now() {
+func (an *answers) queuePart() {
+	if an.partAt > an.now() {
 		return
 	}
-	s.partAt = 0
-	if !m.slips[Bulk].isEmpty() || !m.IsOn() {
+	an.partAt = 0
+	if !an.slips.lanes[Bulk].isEmpty() || !an.boxes.IsOn() {
 		return
 	}
-	to, r := m.readers.nextPartRecipient()
+	to, r := an.nextPartRecipient()
 	if r == nil {
 		return
 	}
-	if !m.UsesOnlyServers() && !k.Parts.spend(m.wall()) {
-		s.partAt = m.now() + day - m.wall()%day
+	if !an.boxes.UsesOnlyServers() && !an.spendPart() {
+		an.partAt = an.now() + day - an.wall()%day
 		return
 	}
-	one := m.responder.answer(to, r.Rest)
-	r.Parts, k.changed = r.Parts+1, true
+	one := an.responder.answer(to, r.Rest)
+	r.Parts = r.Parts + 1
+	an.signals.markChanged()
 	if one == nil {
 		r.Rest = nil
 		return
 	}
-	slip := m.slipTo(k.postingBox(len(k.Boxes)-1), &wire.Slip{Kind: &wire.Slip_Part{Part: one}})
-	slip.onPosted = func() { m.recordAnswer(m.facts.Self(), one, m.wall()+letterTTL) }
-	m.slips[Bulk].add(slip)
+	slip := an.slips.slipTo(an.boxes.postingBox(len(an.boxes.stored.Boxes)-1), &wire.Slip{Kind: &wire.Slip_Part{Part: one}})
+	an.slips.lanes[Bulk].Post(slip, func() { an.recordAnswer(an.facts.Self(), one, an.wall()+letterTTL) })
 }
 
 // recordAnswer discards the request that an enclosure at the relays answers, and keeps what is left of it. The
 // enclosure stays there until expiry, in Unix ms.
-func (m *Mailbox) recordAnswer(by demes.DeviceID, one *wire.Enclosure, expiry int64) {
-	for _, o := range m.stored.Owed.Of(inventory.Enclosure) {
-		r, ask := m.stored.Recipients[o.Reader], answeredBy(o.Detail, one)
+func (an *answers) recordAnswer(by demes.DeviceID, one *wire.Enclosure, expiry int64) {
+	for _, o := range an.obligations.Owed.Of(inventory.Enclosure) {
+		r, ask := an.readers.stored.Recipients[o.Reader], answeredBy(o.Detail, one)
 		isRenewal := timing.Wall(expiry)-o.HeldUntil > day // its later parts are due again
 		if ask != nil {
 			o.Hold(timing.Wall(expiry))
@@ -92,7 +94,8 @@ func (m *Mailbox) recordAnswer(by demes.DeviceID, one *wire.Enclosure, expiry in
 			continue
 		}
 		r.Service.charge(len(one.GetSealed()))
-		r.Rest, m.stored.changed = nil, true
+		r.Rest = nil
+		an.signals.markChanged()
 		rest := one.GetRest()
 		if one.GetFrom() == nil { // its sender could not give the history
 			rest = ask.GetCursor()
@@ -101,12 +104,12 @@ func (m *Mailbox) recordAnswer(by demes.DeviceID, one *wire.Enclosure, expiry in
 			r.Rest = wire.Marshal(&wire.EnclosureAsk{Key: ask.GetKey(), History: ask.GetHistory(), Cursor: rest})
 		}
 		switch {
-		case by != m.facts.Self() && m.read:
-			m.schedule.partAt = m.now() + partYield + m.jitter(partYield)
-		case by == m.facts.Self() && one.GetFrom() != nil && r.Rest == nil:
-			m.stored.Enclosed = max(m.stored.Enclosed, r.OwnBefore)
-			m.publishStatus()
-			m.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages are shown as mailed now
+		case by != an.facts.Self() && an.phases.read:
+			an.partAt = an.now() + partYield + an.jitter(partYield)
+		case by == an.facts.Self() && one.GetFrom() != nil && r.Rest == nil:
+			an.backlog.recordEnclosed(r.OwnBefore)
+			an.phases.publishStatus()
+			an.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages are shown as mailed now
 		}
 	}
 }
@@ -121,4 +124,23 @@ func answeredBy(request []byte, one *wire.Enclosure) *wire.EnclosureAsk {
 		return nil
 	}
 	return ask
+}
+
+// nextPartRecipient returns the member without a link that waits for a part, and has got the fewest.
+func (an *answers) nextPartRecipient() (to demes.DeviceID, next *recipient) {
+	for d, r := range an.readers.stored.Recipients {
+		if r.Rest == nil {
+			continue
+		}
+		hasLink := an.peers.IsConnected(d) && an.readers.hasArrived(d) // a guest's device can be connected before it has joined
+		if hasLink || !an.readers.isExpected(d, r) || an.obligations.owed(inventory.Enclosure, d) == nil {
+			r.Rest = nil // it asks again if it has to
+			an.signals.markChanged()
+			continue
+		}
+		if next == nil || cmp.Or(cmp.Compare(r.Parts, next.Parts), d.Compare(to)) < 0 {
+			to, next = d, r
+		}
+	}
+	return to, next
 }

@@ -11,8 +11,10 @@ import (
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
-// legacyState has the fields that only earlier releases have stored. Each is read once, and never written.
+// legacyState has the fields that tell what an earlier release has stored. Each is read once.
 type legacyState struct {
+	HasInventory bool // false: its release had no inventory
+
 	Posted map[demes.DeviceID]span // up to 0.0.6: the posted events, by author
 
 	// Up to 0.0.8, a mailbox that was off was still read, and could be turned on again by mail.
@@ -37,18 +39,18 @@ type legacyState struct {
 	}
 }
 
-// restoreLegacy converts what an earlier release has stored in raw, which is in m.stored otherwise.
+// restoreLegacy converts what an earlier release has stored in raw, which the parts have loaded otherwise.
 func (m *Mailbox) restoreLegacy(raw []byte) {
-	k, old := &m.stored, legacyState{}
+	old := legacyState{}
 	_ = json.Unmarshal(raw, &old) // it has been parsed before
-	if !k.HasInventory {
-		m.restoreInventory(old.Posted)
+	if !old.HasInventory {
+		m.backlog.restoreInventory(old.Posted, m.repeater.stored.Reposted+letterTTL)
 	}
-	if old.LookedAt != 0 && len(m.Relays()) == 0 {
-		k.DrainsUntil, k.changed = m.wall()+letterTTL, true
+	if old.LookedAt != 0 && len(m.boxes.Relays()) == 0 {
+		m.boxes.beginDrain()
 	}
 	if old.Interim != nil {
-		m.restoreInterim(*old.Interim)
+		m.boxes.restoreInterim(*old.Interim)
 	}
 	for d := range old.Untold {
 		m.stragglers.mark(d)
@@ -56,15 +58,15 @@ func (m *Mailbox) restoreLegacy(raw []byte) {
 	for name, d := range old.Dispatched {
 		_, topic, _ := strings.Cut(name, " ")
 		key := inventory.Key{Kind: inventory.Dispatch, Reader: d.To, Topic: topic}
-		k.Owed.Put(inventory.Obligation{Key: key, Version: dispatch.VersionOf(d.Version), Detail: d.Key[:], HeldUntil: timing.Wall(k.Reposted + letterTTL), Ends: d.Until})
+		m.obligations.Owed.Put(inventory.Obligation{Key: key, Version: dispatch.VersionOf(d.Version), Detail: d.Key[:], HeldUntil: timing.Wall(m.repeater.stored.Reposted + letterTTL), Ends: d.Until})
 	}
 	restore := func(o inventory.Obligation, isHeld bool, until timing.Wall) {
 		o.Ends = timing.Wall(m.wall() + serviceTimeout)
 		if isHeld {
 			o.HeldUntil = max(until, 1)
 		}
-		k.Owed.Put(o)
-		if s := &k.Recipients[o.Reader].Service; s.Since == 0 {
+		m.obligations.Owed.Put(o)
+		if s := &m.readers.stored.Recipients[o.Reader].Service; s.Since == 0 {
 			s.begin(m.wall(), m.facts.State().Head.Index)
 		}
 	}
@@ -82,21 +84,21 @@ func (m *Mailbox) restoreLegacy(raw []byte) {
 }
 
 // restoreInterim makes an interim box a lead, which is read until its letters have expired. No log reaches its line.
-func (m *Mailbox) restoreInterim(b box) {
-	k := &m.stored
-	b.Index, b.Since = k.newest().Index+1, m.wall()
-	k.Leads, k.changed = append(k.Leads, &lead{box: b, From: m.facts.Self(), Line: math.MaxUint64}), true
+func (bs *Boxes) restoreInterim(b box) {
+	b.Index, b.Since = bs.newest().Index+1, bs.wall()
+	bs.stored.Leads = append(bs.stored.Leads, &lead{box: b, From: bs.facts.Self(), Line: math.MaxUint64})
+	bs.signals.markChanged()
 }
 
 // restoreInventory builds the inventory of a release without one. That had posted all up to its cursor since its last
-// repetition, or had given up on the reader.
-func (m *Mailbox) restoreInventory(posted map[demes.DeviceID]span) {
-	k, self := &m.stored, m.facts.Self()
-	if me := m.facts.State().Members[self]; me != nil && k.anyRecipient((*recipient).hasLapsed) {
-		k.Inventory.AddEvents(self, inventory.Range{First: 1, Last: min(me.LastSeq, k.Marked)})
+// repetition, or had given up on the reader. Its copies expire at until, in Unix ms.
+func (bl *Backlog) restoreInventory(posted map[demes.DeviceID]span, until int64) {
+	self := bl.facts.Self()
+	if me := bl.facts.State().Members[self]; me != nil && bl.readers.anyRecipient((*recipient).hasLapsed) {
+		bl.stored.Inventory.AddEvents(self, inventory.Range{First: 1, Last: min(me.LastSeq, bl.numbering.Marked)})
 	}
 	for author, s := range posted {
-		k.Inventory.AddEvents(author, inventory.Range{First: s.First, Last: s.Last, Until: k.Reposted + letterTTL})
+		bl.stored.Inventory.AddEvents(author, inventory.Range{First: s.First, Last: s.Last, Until: until})
 	}
-	k.Inventory.Order = k.Inventory.Order.With(inventory.Range{First: 1, Last: k.Order, Until: k.Reposted + letterTTL})
+	bl.stored.Inventory.Order = bl.stored.Inventory.Order.With(inventory.Range{First: 1, Last: bl.stored.Order, Until: until})
 }

@@ -16,9 +16,8 @@ import (
 // loaded returns a mailbox that has only a stored state.
 func loaded(t *testing.T, raw []byte) *Mailbox {
 	log := sessiontest.Chat(t, 2)
-	m := &Mailbox{localLog: localLog{facts: sessiontest.As(log, log.A[1]).Facts}}
-	m.stragglers = &stragglers{localLog: m.localLog, stored: &m.stored}
-	if err := json.Unmarshal(raw, &m.stored); err != nil {
+	m := mailboxOf(sessiontest.As(log, log.A[1]))
+	if err := json.Unmarshal(raw, m.state()); err != nil {
 		t.Fatal(err)
 	}
 	m.restoreLegacy(raw)
@@ -53,11 +52,11 @@ func TestTheRecordsOfRelease7BecomeObligations(t *testing.T) {
 		{Key: key(inventory.Resent, 4, ""), Version: 44, Ends: served},
 	}
 	for _, o := range want {
-		if got := m.stored.Owed.Find(o.Key); !reflect.DeepEqual(got, &o) {
+		if got := m.obligations.Owed.Find(o.Key); !reflect.DeepEqual(got, &o) {
 			t.Errorf("the table has %+v, want %+v", got, o)
 		}
 	}
-	if got := len(m.stored.Owed.Rows); got != len(want) {
+	if got := len(m.obligations.Owed.Rows); got != len(want) {
 		t.Errorf("the table has %d rows, want %d", got, len(want))
 	}
 }
@@ -69,20 +68,20 @@ func TestTheServicesAndThePositionOfRelease7GoOn(t *testing.T) {
 		3: {},
 		4: {Since: m.wall(), UpTo: m.facts.State().Head.Index},
 	} {
-		if got := m.stored.Recipients[demes.DeviceID{reader}].Service; got != want {
+		if got := m.readers.stored.Recipients[demes.DeviceID{reader}].Service; got != want {
 			t.Errorf("device %d has the service %+v, want %+v", reader, got, want)
 		}
 	}
-	if got := m.stored.newest().Cursor; got["wss://relay.example"] != 77 {
+	if got := m.boxes.newest().Cursor; got["wss://relay.example"] != 77 {
 		t.Errorf("the position is %v", got)
 	}
 }
 
 func TestTheRecordsOfRelease7AreConvertedOnce(t *testing.T) {
 	m := legacyMailbox(t)
-	m.stored.Owed = inventory.Table{} // all are confirmed
-	raw, _ := json.Marshal(m.stored)  // never fails
-	for _, o := range loaded(t, raw).stored.Owed.Rows {
+	m.obligations.Owed = inventory.Table{} // all are confirmed
+	raw, _ := json.Marshal(m.state())      // never fails
+	for _, o := range loaded(t, raw).obligations.Owed.Rows {
 		t.Errorf("after a restart, %+v is owed again", *o)
 	}
 }
@@ -96,16 +95,16 @@ const turnedOff = `{
 
 func TestAMailboxThatRelease8HadOffIsReadOnceMore(t *testing.T) {
 	m := loaded(t, []byte(turnedOff))
-	if got, want := m.stored.DrainsUntil, m.wall()+letterTTL; got != want {
+	if got, want := m.boxes.stored.DrainsUntil, m.wall()+letterTTL; got != want {
 		t.Errorf("it is read until %d, want %d", got, want)
 	}
-	m.stored.DrainsUntil = 0
-	raw, _ := json.Marshal(m.stored) // never fails
-	again := loaded(t, raw).stored
-	if again.DrainsUntil != 0 {
+	m.boxes.stored.DrainsUntil = 0
+	raw, _ := json.Marshal(m.state()) // never fails
+	again := loaded(t, raw).boxes
+	if again.stored.DrainsUntil != 0 {
 		t.Error("after a restart, it is read again")
 	}
-	if leads := again.distinctLeads(0); len(again.Leads) != 1 || len(leads) != 1 || leads[0].ID != 3 {
-		t.Errorf("the leads are %+v, want the interim box", again.Leads)
+	if leads := again.distinctLeads(0); len(again.stored.Leads) != 1 || len(leads) != 1 || leads[0].ID != 3 {
+		t.Errorf("the leads are %+v, want the interim box", again.stored.Leads)
 	}
 }

@@ -1,104 +1,89 @@
 package mailbox
 
 import (
+	"slices"
+
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // A letter's order ends at a head that a majority of the voters has signed (spec/log.md#proofs).
 
-// signedHead is a head of the local log with its proof. The zero value means none.
-type signedHead struct {
-	Raw   []byte
-	Line  uint64
-	Index uint64
-}
-
-// provenIndex returns the index up to which this device can post the order.
-func (k *storedState) provenIndex() uint64 {
-	if k.Signed.Line != k.Line {
-		return 0
-	}
-	return k.Signed.Index
-}
-
-// storeProof stores the newest proven head. The first one in each box leads the readers of the box before to it.
-func (m *Mailbox) storeProof() {
-	k := &m.stored
-	if m.isLastHost() {
-		m.proofs.SignLog()
-	}
-	if m.proofs.Proven() <= k.provenIndex() {
-		return
-	}
-	signed, body := m.proofs.Newest(), &wire.HeadBody{}
-	_ = wire.Unmarshal(signed.GetBody(), body) // it is verified
-	head := wire.GetHead(body.GetHead())
-	if head.Index <= k.provenIndex() {
-		return
-	}
-	k.Signed, k.changed = signedHead{wire.Marshal(signed), head.Line, head.Index}, true
-	for _, b := range k.Boxes {
-		if (b.Proof.Raw == nil || b.Proof.Line != head.Line) && b.Index <= head.Index {
-			b.Proof = k.Signed
-		}
-	}
-}
-
-// reviewProofs schedules the order whose proof is complete, and the answers to members who have another one.
-func (m *Mailbox) reviewProofs() {
-	k, s := &m.stored, &m.schedule
-	if proven := m.proofs.Proven(); proven != s.proven {
-		s.proven = proven
-		if proven > max(k.Order, k.provenIndex()) {
-			m.storeProof()
-			s.seen = progress{}
-		}
-	}
-	if !m.read {
-		return
-	}
-	if head := m.facts.State().Head; k.Order > head.Index && m.council.Leads() { // nobody has settled more
-		m.unmarkOrder(head.Index)
-	}
-	for _, dispute := range m.proofs.DrainDisputes() {
-		m.announce()
-		if dispute.Shared != 0 {
-			m.readers.recipient(dispute.With).Index = dispute.Shared
-			m.repostAfter(dispute.Shared)
-		}
-	}
-}
-
 // applyOrder applies the settled entries in a letter, as far as that is possible. It returns false if they have to
 // wait: for earlier entries, for their proof, or for this device to enter their line.
-func (m *Mailbox) applyOrder(l *letter) (done bool) {
-	line, own := l.GetHave().GetHead().GetLine(), m.facts.State().Head.Line
+func (in *inbox) applyOrder(l *letter) (done bool) {
+	line, own := l.GetHave().GetHead().GetLine(), in.facts.State().Head.Line
 	if line == own || l.GetSide() == nil {
 		l.isOfLeftLine = false
-		return m.applyInLine(l)
+		return in.applyInLine(l)
 	}
-	if m.facts.Moving() {
-		m.replication.StepUpToFork(l.from, l.Order)
+	if in.facts.Moving() {
+		in.replication.StepUpToFork(l.from, l.Order)
 		return false
 	}
-	l.isOfLeftLine = !m.isReported(line) // it may still lead to the line to which this device moves
-	return m.roster.IsOut(l.from)
+	l.isOfLeftLine = !in.sides.isReported(line) // it may still lead to the line to which this device moves
+	return in.roster.IsOut(l.from)
 }
 
 // applyInLine is applyOrder for this device's line. A false order must not keep the true one from being posted.
-func (m *Mailbox) applyInLine(l *letter) (done bool) {
-	verdict := m.replication.StepSigned(l.from, l.Order)
-	isOfLine := l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line
+func (in *inbox) applyInLine(l *letter) (done bool) {
+	verdict := in.replication.StepSigned(l.from, l.Order)
+	isOfLine := l.GetHave().GetHead().GetLine() == in.facts.State().Head.Line
 	switch {
 	case verdict == proof.Fits:
-		m.proofs.Add(l.Order.GetSigned())
-		if _, isHosted := m.hosts.CurrentHost(); l.isDoubted && !isHosted { // with a host, orders are not compared
-			m.recordOrderPosted(l)
+		in.proofs.Add(l.Order.GetSigned())
+		if _, isHosted := in.hosts.CurrentHost(); l.isDoubted && !isHosted { // with a host, orders are not compared
+			in.backlog.recordOrderPosted(l)
 		}
 	case verdict != proof.Deferred && isOfLine && !l.isDoubted:
 		l.isDoubted = true
-		m.unmarkOrder(max(l.Order.GetFrom(), m.facts.Log().First(), 1) - 1)
+		in.backlog.unmarkOrder(max(l.Order.GetFrom(), in.facts.Log().First(), 1) - 1)
 	}
 	return verdict == proof.Fits || verdict == proof.Refused
+}
+
+// acceptStrangersEvents handles the events that a stranger's order may name. Their authors have signed them. It
+// ignores this device's own, so that no stranger can make it stop as an old copy.
+func (in *inbox) acceptStrangersEvents(l *letter) {
+	if l.recorded || l.Order == nil {
+		return
+	}
+	self := in.facts.Self()
+	isIgnored := func(raw *wire.Event) bool {
+		author := wire.GuessID(raw.GetBody()).Device
+		return !in.lacks(raw) || author == self || !in.maySpeakFor(l.from, author)
+	}
+	fresh := slices.DeleteFunc(slices.Clone(l.Events), isIgnored)
+	_ = in.stepEvents(self, &wire.Events{Events: fresh}) // it has accepted the valid ones
+}
+
+// maySpeakFor reports whether a stranger may pass on what a device has signed. Anybody can make a key, so a revoked
+// device could pose as a stranger. Only one that has revoked it may, as the new phone after a move.
+func (in *inbox) maySpeakFor(stranger, signer demes.DeviceID) bool {
+	if !in.roster.IsRevoked(signer) {
+		return true
+	}
+	account := in.facts.State().AccountOf(signer)
+	by := wire.AccountDevice{Account: account, Device: stranger}
+	isByStranger := func(one *wire.Revocation) bool { return wire.Certified(one.GetBy()) == by }
+	return !in.roster.HasRevoked(by) && slices.ContainsFunc(in.revocations.of(signer), isByStranger)
+}
+
+// mayTakeOrder reports whether a stranger may pass on all the signatures that prove its letter's order.
+func (in *inbox) mayTakeOrder(l *letter) bool {
+	isBarred := func(ack *wire.SignedHead) bool { return !in.maySpeakFor(l.from, wire.Device(ack.GetDevice())) }
+	signed := l.Order.GetSigned()
+	return !isBarred(signed) && !slices.ContainsFunc(signed.GetAcks(), isBarred)
+}
+
+// joinParts applies the order that the waiting letters add up to.
+func (in *inbox) joinParts() {
+	all, fresh := in.catchUp.waiting.parts(in.mayTakeOrder)
+	if len(fresh) < len(all) { // no outdated part may block the response to a resend request
+		in.replication.JoinParts(fresh)
+	}
+	if len(all) > 0 {
+		in.replication.JoinParts(all)
+	}
 }

@@ -4,26 +4,9 @@ import (
 	"math"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
-
-// cursor marks how much of the log needs no posting now, because the relays or all other devices have it.
-type cursor struct {
-	Order   uint64 // the order up to this index
-	Settled uint64 // the events that have settled up to this index
-}
-
-func (c *cursor) rewind(to uint64) { c.Order, c.Settled = min(c.Order, to), min(c.Settled, to) }
-
-// cutOrder describes an order in an old box that has not reached its signed head. Its readers can verify it, and so
-// learn of the next box, only with the rest.
-type cutOrder struct {
-	Box  uint64 // ID
-	UpTo uint64 // index of the signed head
-}
 
 // parcel is the part of the log that goes into one letter.
 type parcel struct {
@@ -43,39 +26,27 @@ type parcel struct {
 	firstOwn uint64 // the sequence number of this device's first event in it
 }
 
-// nextRange chooses which range of the log this device posts next to the store-and-forward relays, and to which
-// queue. The returned parcel holds only that choice; gather adds the contents.
-func (m *Mailbox) nextRange(after cursor) parcel {
-	p := m.unpostedRange(after)
-	posts := m.phase().posts()
-	if p.box == nil && posts != postsNothing {
-		p.box = m.stored.lastOpen()
-		p.isClosed = posts == postsAnswers
-	}
-	return p
-}
-
 // unpostedRange returns the first range of the log that is not posted, and the box that it belongs to. That is nil
 // if the mailbox was off there.
-func (m *Mailbox) unpostedRange(after cursor) parcel {
-	k, log := &m.stored, m.facts.Log()
+func (bl *Backlog) unpostedRange(after cursor) parcel {
+	log := bl.facts.Log()
 	p := parcel{from: max(after.Settled+1, log.First()), to: log.Durable(), firstOwn: math.MaxUint64}
-	if k.Signed.Line == m.facts.State().Head.Line && k.Signed.Index > after.Order && after.Order+1 >= log.First() {
-		p.from, p.signed = after.Order+1, k.Signed
+	if bl.stored.Signed.Line == bl.facts.State().Head.Line && bl.stored.Signed.Index > after.Order && after.Order+1 >= log.First() {
+		p.from, p.signed = after.Order+1, bl.stored.Signed
 	}
 	at := 0
 	isPassed := func(next *box) bool {
-		awaitsRest := k.Boxes[at].ID == k.Cut.Box && p.from <= min(k.Cut.UpTo, p.signed.Index)
+		awaitsRest := bl.boxes.stored.Boxes[at].ID == bl.stored.Cut.Box && p.from <= min(bl.stored.Cut.UpTo, p.signed.Index)
 		isFilled := next.Index < p.from && !awaitsRest
 		hasNothingLeft := p.from > log.Durable() // a base can name a box that the log has not reached
-		isSkipped := len(next.Relays) > 0 && (m.skipsOldBoxes || hasNothingLeft)
+		isSkipped := len(next.Relays) > 0 && (bl.skipsOldBoxes || hasNothingLeft)
 		return isFilled || isSkipped
 	}
-	for at+1 < len(k.Boxes) && isPassed(k.Boxes[at+1]) {
+	for at+1 < len(bl.boxes.stored.Boxes) && isPassed(bl.boxes.stored.Boxes[at+1]) {
 		at++
 	}
-	if at+1 < len(k.Boxes) {
-		successor := k.Boxes[at+1]
+	if at+1 < len(bl.boxes.stored.Boxes) {
+		successor := bl.boxes.stored.Boxes[at+1]
 		p.isOld, p.to = true, min(p.to, successor.Index)
 		if p.signed.Index > p.to {
 			if successor.Proof.Line == p.signed.Line && successor.Proof.Index >= p.to {
@@ -84,47 +55,19 @@ func (m *Mailbox) unpostedRange(after cursor) parcel {
 			p.to = p.signed.Index
 		}
 	}
-	if len(k.Boxes[at].Relays) > 0 {
-		p.box = k.postingBox(at)
+	if len(bl.boxes.stored.Boxes[at].Relays) > 0 {
+		p.box = bl.boxes.postingBox(at)
 	}
-	return p
-}
-
-// gather collects the events and committed entries for the next post to the store-and-forward relays, up to about
-// maxLetterBytes. It selects what some member lacks and the relays do not hold. The committed log must be durable.
-func (m *Mailbox) gather() parcel {
-	m.storeProof()
-	k := &m.stored
-	p := m.fill(m.nextRange(k.cursor))
-	isLongRepetition := p.repeats && (p.more || p.size > smallBacklog)
-	hasAsk := len(k.Owed.Due(inventory.Enclosure)) > 0
-	yields := p.repeats && timing.Mono(m.now()) < m.schedule.yield.until
-	precedesAnswer := hasAsk && m.HasUnpostedNews()
-	if yields || isLongRepetition || precedesAnswer {
-		if news := m.gatherNews(); (yields || news.oldest != 0) && !news.isOld {
-			return news
-		}
-	}
-	return p
-}
-
-// gatherNews collects only what the relays have never held, so that it need not wait for a repetition or an answer.
-func (m *Mailbox) gatherNews() parcel {
-	k, posted := &m.stored, m.stored.Inventory.Order.Last()
-	p := m.nextRange(cursor{max(k.Order, posted), max(k.Settled, posted)})
-	p.isAhead = true
-	p = m.fill(p)
-	p.more = true
 	return p
 }
 
 // fill adds the events and the order to a parcel that has only its range.
-func (m *Mailbox) fill(p parcel) parcel {
-	facts := m.facts
-	p.repeats = p.from <= min(p.signed.Index, m.stored.Inventory.Order.Last())
+func (bl *Backlog) fill(p parcel) parcel {
+	facts := bl.facts
+	p.repeats = p.from <= min(p.signed.Index, bl.stored.Inventory.Order.Last())
 	add := func(e *demes.Event, index uint64) {
-		needed := m.readers.isNeeded(e.ID, index) && (index == 0 || !wire.IsDropped(e)) // the order itself carries a dropped event
-		if needed && !m.stored.Inventory.IsNew(e.ID) {
+		needed := bl.isNeeded(e.ID, index) && (index == 0 || !wire.IsDropped(e)) // the order itself carries a dropped event
+		if needed && !bl.stored.Inventory.IsNew(e.ID) {
 			p.repeats, needed = true, !p.isAhead
 		}
 		if needed {
@@ -141,8 +84,8 @@ func (m *Mailbox) fill(p parcel) parcel {
 		}
 	}
 	last := p.from - 1
-	for entry := range m.entries(p.from, p.to) {
-		p.more = p.size > m.partBytes()
+	for entry := range bl.entries(p.from, p.to) {
+		p.more = p.size > bl.partBytes()
 		if p.more || p.box == nil || p.isClosed {
 			break
 		}
@@ -157,7 +100,7 @@ func (m *Mailbox) fill(p parcel) parcel {
 	}
 	p.to, p.more = last, p.more || p.isOld
 	for _, e := range facts.Pending().InOrder() {
-		p.more = p.more || p.size > m.partBytes()
+		p.more = p.more || p.size > bl.partBytes()
 		if p.more || p.box == nil || p.isClosed {
 			break
 		}
@@ -168,14 +111,15 @@ func (m *Mailbox) fill(p parcel) parcel {
 
 // markCleared records that the committed log entries from p.from to p.to need no further posting to the
 // store-and-forward relays. If more events follow, it schedules a check for the next post.
-func (m *Mailbox) markCleared(p parcel) {
+func (bl *Backlog) markCleared(p parcel) {
 	if p.isAhead {
 		return
 	}
-	if k := &m.stored; p.from <= max(k.Settled+1, m.facts.Log().First()) && p.to > k.Settled {
-		k.Settled, m.stored.changed = p.to, true
+	if p.from <= max(bl.stored.Settled+1, bl.facts.Log().First()) && p.to > bl.stored.Settled {
+		bl.stored.Settled = p.to
+		bl.signals.markChanged()
 		if p.more {
-			m.schedule.scheduleScan(m.now(), 0, allEvents)
+			bl.signals.scheduleScan(0, allEvents)
 		}
 	}
 }

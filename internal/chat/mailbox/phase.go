@@ -1,6 +1,11 @@
 package mailbox
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
+	"github.com/demes-chat/demes/internal/chat/session"
+)
 
 // phase is the state of the mailbox on this device (spec/members.md#phases). It is derived, and never persisted.
 type phase int
@@ -104,34 +109,89 @@ func (s situation) isAnswering() bool { return s.hasRequests && s.now-s.offSince
 
 func (s situation) isDraining() bool { return s.now < s.drainsUntil || s.hasLead }
 
+// phases derives the phase from the parts above it, and publishes it to the rest of the chat.
+//
+// Invariant: after publishStatus, planned is what the phase reads. When that changes, the boxes count as unread, no
+// letter is due, and the Plan has a new version.
+type phases struct {
+	localLog
+	status *session.Status
+
+	signals     *signals
+	obligations *obligations
+	rejoins     *rejoins
+	boxes       *Boxes
+	readers     *Readers
+	backlog     *Backlog
+	joinBoxes   *joinbox.Boxes
+
+	planned readScope // of the current Plan
+	read    bool      // the boxes were read to their end
+}
+
 // phase returns the current phase.
-func (m *Mailbox) phase() phase { return m.situation().phase() }
+func (ph *phases) phase() phase { return ph.situation().phase() }
 
 // situation collects the inputs of the phase.
-func (m *Mailbox) situation() situation {
-	k := &m.stored
+func (ph *phases) situation() situation {
 	s := situation{
-		now:           m.wall(),
-		hasConsent:    m.enabled,
-		isWithdrawing: m.now() < m.partingUntil,
-		hadRelays:     k.lastOpen() != nil,
-		hasRelays:     len(m.Relays()) > 0,
+		now:           ph.wall(),
+		hasConsent:    ph.boxes.enabled,
+		isWithdrawing: ph.now() < ph.boxes.partingUntil,
+		hadRelays:     ph.boxes.lastOpen() != nil,
+		hasRelays:     len(ph.boxes.Relays()) > 0,
 	}
 	if s.hasRelays || !s.hadRelays {
 		return s
 	}
-	s.offSince, s.drainsUntil = k.newest().Since, k.DrainsUntil
-	s.hasBacklog = m.unpostedRange(k.cursor).box != nil
-	s.hasRequests = k.hasOpenRequests()
-	s.hasLead = slices.ContainsFunc(k.Leads, func(l *lead) bool { return m.facts.Knows(l.From) && len(l.Relays) > 0 })
+	s.offSince, s.drainsUntil = ph.boxes.newest().Since, ph.boxes.stored.DrainsUntil
+	s.hasBacklog = ph.backlog.unpostedRange(ph.backlog.stored.cursor).box != nil
+	s.hasRequests = ph.obligations.hasOpenRequests()
+	s.hasLead = slices.ContainsFunc(ph.boxes.stored.Leads, func(l *lead) bool { return ph.facts.Knows(l.From) && len(l.Relays) > 0 })
 	return s
 }
 
-// endDrain records that a mailbox that is off was read to its end.
-func (m *Mailbox) endDrain() {
-	if m.stored.DrainsUntil != 0 {
-		m.stored.DrainsUntil, m.stored.changed = 0, true
+// nextRange chooses which range of the log this device posts next to the store-and-forward relays, and to which
+// queue. The returned parcel holds only that choice; gather adds the contents.
+func (ph *phases) nextRange(after cursor) parcel {
+	p := ph.backlog.unpostedRange(after)
+	posts := ph.phase().posts()
+	if p.box == nil && posts != postsNothing {
+		p.box = ph.boxes.lastOpen()
+		p.isClosed = posts == postsAnswers
 	}
-	m.hailLeads()
-	m.judgeExpulsions()
+	return p
 }
+
+// publishStatus tells the chat's other components whether the store-and-forward relays are usable, and which of
+// this device's events are stored there.
+func (ph *phases) publishStatus() {
+	phase := ph.phase()
+	if phase.reads() != ph.planned {
+		ph.planned = phase.reads()
+		ph.read = false
+		ph.signals.clearDue()
+		ph.boxes.planChanged()
+	}
+	own := ph.backlog.mailedSpan()
+	if enclosed := ph.backlog.stored.Enclosed; enclosed != 0 && own.First <= enclosed+1 {
+		own = span{1, max(own.Last, enclosed)}
+	}
+	if ph.boxes.IsUnannounced() || ph.readers.isAloneOnSpares() || ph.boxes.isLeftBehind() {
+		own = span{}
+	}
+	ph.status.SetMail(session.Mail{
+		On: phase.shows() == showsOn, Open: ph.read && phase.shows() == showsOn, First: own.First, Last: own.Last,
+		Rejoining: len(ph.rejoins.keyless) > 0, HasLead: len(ph.boxes.stored.Leads) > 0, HoldMs: ph.joinBoxes.Hold(),
+	})
+}
+
+// leadsChanged stores the leads, and has the caller read the boxes again.
+func (ph *phases) leadsChanged() {
+	ph.read = false
+	ph.signals.markChanged()
+	ph.boxes.planChanged()
+	ph.publishStatus()
+}
+
+func (ph *phases) setRead(isRead bool) { ph.read = isRead }

@@ -27,38 +27,10 @@ type invitesPosition struct {
 
 // SetPositions records how far the boxes of a Plan are read, by their IDs. All letters before these positions must have
 // been passed on.
-func (m *Mailbox) SetPositions(version uint64, positions map[uint64]Position) {
-	if version == m.version {
-		m.inbox.positions = positions
+func (bs *Boxes) SetPositions(version uint64, positions map[uint64]Position) {
+	if version == bs.version {
+		bs.positions = positions
 	}
-}
-
-// FoundOwn records that the relays still hold a letter of this device from before its position.
-func (m *Mailbox) FoundOwn(number uint64) { m.inbox.lastOwn = max(m.inbox.lastOwn, number) }
-
-// storePositions stores the positions that are safe to resume from.
-func (m *Mailbox) storePositions() {
-	k, positions := &m.stored, m.inbox.positions
-	if p, has := positions[InvitesID]; has && m.joinBoxes.IsIdle() {
-		k.InvitesRead, k.changed = invitesPosition{p, prefixesOf(m.joinBoxes.Secrets())}, true
-		delete(positions, InvitesID)
-	}
-	for _, b := range k.Boxes {
-		if p, has := positions[b.ID]; has && !m.hasUnstoredEffects() {
-			b.Position, k.changed = p, true
-			delete(positions, b.ID)
-		}
-	}
-}
-
-// hasUnstoredEffects reports whether a restart would lose something that a letter has brought or calls for.
-func (m *Mailbox) hasUnstoredEffects() bool {
-	in, s := &m.inbox, &m.schedule
-	isUnapplied := len(in.waiting.letters)+len(in.expulsions)+len(m.requester.responses) > 0
-	isUnanswered := s.due || s.receiptAt != 0 || s.councilAt != 0 || len(m.copyCheck.proofs) > 0
-	isBusy := !m.facts.IsDurable() || m.history.IsAdopting() || m.dispatches.HasUnhandled() || m.council.HasUnappended()
-	mayNeedThem := !m.facts.Checked() || m.keys.NeedsKeys() || m.hasGap() && m.stored.Resend == 0
-	return isUnapplied || isUnanswered || isBusy || mayNeedThem
 }
 
 // For returns the position at which to read some secrets. A new one has all read from the start, because its guest may
@@ -76,4 +48,18 @@ func prefixesOf(secrets []demes.Hash) (all []uint64) {
 		all = append(all, journal.ReadNumber(secret[:8]))
 	}
 	return all
+}
+
+// storePosition stores the position that SetPositions has reported for a box.
+func (bs *Boxes) storePosition(b *box) {
+	b.Position = bs.positions[b.ID]
+	delete(bs.positions, b.ID)
+	bs.signals.markChanged()
+}
+
+// storeInvitesPosition does the same for the boxes of invites, which have the given secrets.
+func (bs *Boxes) storeInvitesPosition(secrets []demes.Hash) {
+	bs.stored.InvitesRead = invitesPosition{bs.positions[InvitesID], prefixesOf(secrets)}
+	delete(bs.positions, InvitesID)
+	bs.signals.markChanged()
 }

@@ -2,14 +2,11 @@ package mailbox
 
 import (
 	"math"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
-	"github.com/demes-chat/demes/internal/planted"
-	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -17,55 +14,29 @@ import (
 
 // expiryOf returns until when the relays hold a letter that was read, in Unix ms, or 0 if the letter does not count.
 // Call it before the letter's number is recorded.
-func (m *Mailbox) expiryOf(l *letter) int64 {
-	k, newest := &m.stored, m.stored.Last
-	if l.from != m.facts.Self() {
-		newest = m.readers.recipient(l.from).Number
-	} else if l.GetBox() < k.newest().Index { // the others may have stopped reading that box
+func (bl *Backlog) expiryOf(l *letter) int64 {
+	newest := bl.numbering.Last
+	if l.from != bl.facts.Self() {
+		newest = bl.readers.recipient(l.from).Number
+	} else if l.GetBox() < bl.boxes.newest().Index { // the others may have stopped reading that box
 		return 0
 	}
 	written := int64(min(l.GetNumber(), math.MaxInt64))
 	// A letter that is read again must not pass for its own replacement.
-	isCurrent := k.StaleBefore < written && written <= m.wall()
+	isCurrent := bl.stored.StaleBefore < written && written <= bl.wall()
 	if l.GetNumber() <= newest && !isCurrent {
 		return 0
 	}
-	return min(written, m.wall()) + letterTTL
-}
-
-// recordPosted records that the relays hold the events, the order and the answers in a letter until l.expiry.
-func (m *Mailbox) recordPosted(l *letter) {
-	isIgnored := l.from != m.facts.Self() && m.facts.Config().Planted.Has(planted.Echoing)
-	if l.expiry <= m.wall() || isIgnored {
-		return
-	}
-	repeated := m.recordEventsPosted(l)
-	m.recordOrderPosted(l)
-	if repeated > 0 && l.GetMore() && l.expiry > m.wall()+letterTTL-yieldDelay {
-		m.schedule.yield.recordRepeater(m.localLog, l.from)
-	}
-	for _, r := range m.stored.Recipients {
-		r.Service.charge(repeated)
-	}
-	for _, o := range m.stored.Owed.Of(inventory.Resent) {
-		if slices.Contains(l.GetResent(), o.Version) {
-			o.Hold(timing.Wall(l.expiry))
-		}
-	}
-	for _, one := range l.GetEnclosures() {
-		m.recordAnswer(l.from, one, l.expiry)
-	}
-	m.stored.changed = true
-	m.publishStatus()
+	return min(written, bl.wall()) + letterTTL
 }
 
 // recordEventsPosted adds a letter's events to the inventory, and returns the size of those that it repeats.
-func (m *Mailbox) recordEventsPosted(l *letter) (repeated int) {
-	inv, runs := &m.stored.Inventory, map[demes.DeviceID]inventory.Range{}
+func (bl *Backlog) recordEventsPosted(l *letter) (repeated int) {
+	inv, runs := &bl.stored.Inventory, map[demes.DeviceID]inventory.Range{}
 	for _, raw := range l.GetEvents() {
 		id := wire.GuessID(raw.GetBody())
-		isOwn := id.Device == m.facts.Self()
-		if !m.facts.Knows(id.Device) || isOwn && id.Seq > m.lastSeqOf(id.Device) {
+		isOwn := id.Device == bl.facts.Self()
+		if !bl.facts.Knows(id.Device) || isOwn && id.Seq > bl.lastSeqOf(id.Device) {
 			continue
 		}
 		if !inv.IsNew(id) {
@@ -87,41 +58,60 @@ func (m *Mailbox) recordEventsPosted(l *letter) (repeated int) {
 
 // recordOrderPosted adds a letter's order to the inventory. Its sender has seen to the events in it, so the cursor
 // passes them.
-func (m *Mailbox) recordOrderPosted(l *letter) {
-	k, order := &m.stored, l.GetOrder()
-	isOfLine := l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line
-	if len(order.GetEntries()) == 0 || !isOfLine || l.expiry <= m.wall() {
+func (bl *Backlog) recordOrderPosted(l *letter) {
+	order := l.GetOrder()
+	isOfLine := l.GetHave().GetHead().GetLine() == bl.facts.State().Head.Line
+	if len(order.GetEntries()) == 0 || !isOfLine || l.expiry <= bl.wall() {
 		return
 	}
 	last := order.GetFrom() + uint64(len(order.GetEntries())) - 1
-	k.Inventory.Order = k.Inventory.Order.With(inventory.Range{First: order.GetFrom(), Last: last, Until: l.expiry})
-	if order.GetFrom() <= k.Order+1 && !l.isPartial {
-		k.Order = max(k.Order, last)
-		k.Settled = max(k.Settled, k.Order)
+	bl.stored.Inventory.Order = bl.stored.Inventory.Order.With(inventory.Range{First: order.GetFrom(), Last: last, Until: l.expiry})
+	if order.GetFrom() <= bl.stored.Order+1 && !l.isPartial {
+		bl.stored.Order = max(bl.stored.Order, last)
+		bl.stored.Settled = max(bl.stored.Settled, bl.stored.Order)
 	}
-	k.changed = true
-}
-
-// PostedIndex returns up to which index the mailbox's readers can get the order without this device; 0 if it is off.
-func (m *Mailbox) PostedIndex() uint64 {
-	if !m.IsOn() {
-		return 0
-	}
-	return m.stored.Order
+	bl.signals.markChanged()
 }
 
 // unmarkOrder records that the relays may lack the order after an index, or hold another.
-func (m *Mailbox) unmarkOrder(after uint64) {
-	k := &m.stored
-	k.Inventory.Order = k.Inventory.Order.Without(after+1, math.MaxUint64)
-	k.rewind(after)
-	m.persist()
+func (bl *Backlog) unmarkOrder(after uint64) {
+	bl.stored.Inventory.Order = bl.stored.Inventory.Order.Without(after+1, math.MaxUint64)
+	bl.rewind(after)
+	bl.boxes.persist()
 }
 
-// mailedSpan returns this device's events that are shown as mailed. One that has expired remains so, unless it is being
-// posted again.
-func (m *Mailbox) mailedSpan() (own span) {
-	k := &m.stored
-	own.First, own.Last = k.Inventory.Events[m.facts.Self()].LastRun(func(r inventory.Range) bool { return r.Until != 0 || !k.Refilling })
-	return own
+// recordEnclosed records that a guest's history at the relays has this device's events up to a sequence number.
+func (bl *Backlog) recordEnclosed(seq uint64) { bl.stored.Enclosed = max(bl.stored.Enclosed, seq) }
+
+// firstCopy returns the first log index whose order the relays hold, or math.MaxUint64.
+func (bl *Backlog) firstCopy() uint64 {
+	first := uint64(math.MaxUint64)
+	for _, held := range bl.stored.Inventory.Order {
+		if held.Until > bl.wall() {
+			first = min(first, held.First)
+		}
+	}
+	return first
 }
+
+// dropExpiredCopies records which copies the relays no longer hold.
+func (bl *Backlog) dropExpiredCopies() {
+	bl.stored.Inventory.Retain(bl.wall(), bl.wall()+letterTTL+day) // later times are from a wrong clock
+}
+
+// markOldStale makes all copies but the newest due for replacement. isOneGone says that a reader lacks one meanwhile.
+func (bl *Backlog) markOldStale(isOneGone bool) {
+	now := bl.wall()
+	bl.stored.Inventory.MarkStale(now + newCopyLife)
+	bl.stored.StaleBefore = max(min(bl.stored.StaleBefore, now), now+newCopyLife-letterTTL)
+	bl.stored.Refilling = bl.stored.Refilling || isOneGone
+}
+
+// markAllStale makes all copies due for replacement, for a reader who cannot use them.
+func (bl *Backlog) markAllStale() {
+	bl.stored.Inventory.MarkStale(math.MaxInt64)
+	bl.stored.StaleBefore, bl.stored.Refilling = bl.wall(), true
+}
+
+// markLost records that the relays hold no copy.
+func (bl *Backlog) markLost() { bl.stored.Inventory.MarkLost() }

@@ -122,31 +122,6 @@ func (lg localLog) entries(from, to uint64) iter.Seq[journal.Entry] {
 	}
 }
 
-// have returns a summary of what this device holds, for posting to the relays: its log position, version vector
-// and proofs of member removals.
-func (m *Mailbox) have() *wire.Have {
-	facts := m.facts
-	var marks []demes.Mark
-	for _, d := range demes.SortedDevices(facts.State().Members) {
-		if seq, hash := facts.Pending().End(facts.State(), d); seq > 0 {
-			marks = append(marks, demes.Mark{Device: d, Seq: seq, Hash: hash})
-		}
-	}
-	var inThisLine session.Peer
-	inThisLine.RecordLine(facts.State().Head.Line)
-	return &wire.Have{
-		Head: wire.PutHead(facts.State().Head), Marks: wire.PutMarks(marks), Removals: m.roster.RemovalNotesFor(&inThisLine),
-		Version: &wire.Version{Release: wire.Release},
-	}
-}
-
-// notifyMailed notifies the UI that a relay has stored an event, if the event is a message.
-func (m *Mailbox) notifyMailed(id demes.EventID) {
-	if e := m.findEvent(id.Device, id.Seq); e != nil && e.Kind == demes.KindMessage {
-		m.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
-	}
-}
-
 // sharedIndex returns how much of the log up to another device's head is in this device's line.
 func (lg localLog) sharedIndex(head demes.Head) uint64 {
 	return min(head.Index, lg.facts.Lines().SharedUpTo(head.Line, lg.facts.State().Head.Line))

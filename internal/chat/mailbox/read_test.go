@@ -12,14 +12,15 @@ import (
 func TestLettersOfStrangersWaitWithinALimit(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
 	s := sessiontest.As(log, log.A[1])
-	m := &Mailbox{localLog: localLog{facts: s.Facts}, roster: s.Roster, hosts: s.Hosts, reads: s.Reads, enabled: true, stored: storedState{Boxes: []*box{{Relays: []string{"wss://one.example"}}}}}
-	m.proofs = s.NewProofs()
+	m := mailboxOf(s)
+	m.boxes.setEnabled(true)
+	m.boxes.add(&box{Relays: []string{"wss://one.example"}})
 	stranger := ed25519.NewKeyFromSeed([]byte("the seed of a key of no member.."))
 	raw := wire.SealLetter(stranger, &wire.LetterBody{Chat: s.Facts.RawChatID(), Events: []*wire.Event{{Payload: make([]byte, 1<<20)}}})
 	for range MaxWaiting/len(raw) + 1 {
 		m.Step([][]byte{raw, raw[1:]})
 	}
-	if got := len(m.inbox.waiting.letters); got != MaxWaiting/len(raw) || !m.hasGap() {
+	if got := len(m.catchUp.waiting.letters); got != MaxWaiting/len(raw) || !m.catchUp.hasGap() {
 		t.Errorf("%d letters wait, want %d and a gap", got, MaxWaiting/len(raw))
 	}
 }
@@ -41,10 +42,10 @@ func TestRequestedLettersMakeRoomForTheResponse(t *testing.T) {
 func TestAnOrderOfALineThatAllHaveLeftWaitsWithoutAResend(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
 	s := sessiontest.As(log, log.A[1])
-	m := &Mailbox{localLog: localLog{facts: s.Facts}, roster: s.Roster}
+	m := mailboxOf(s)
 	body := &wire.LetterBody{Have: &wire.Have{Head: &wire.Head{Line: 7}}, Side: &wire.Side{}, Order: &wire.Settled{From: 1}}
 	l := &letter{LetterBody: body, from: s.Facts.Self(), recorded: true}
-	if m.applyOrder(l) {
+	if m.inbox.applyOrder(l) {
 		t.Error("the order is dropped")
 	}
 	if l.needsResend() {

@@ -1,21 +1,24 @@
 package mailbox
 
 import (
-	"slices"
+	"cmp"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // recordDelivered records the delivery and read receipts in a letter (mailbox message), and notifies the UI.
-func (rs *readers) recordDelivered(l *letter) {
+func (rs *Readers) recordDelivered(l *letter) {
 	facts := rs.facts
 	if l.GetHave().GetHead().GetLine() == facts.State().Head.Line {
 		rs.reads.RecordMarks(l.from, l.GetHeld(), l.GetRead(), session.ReadLacks(l.GetLacks()))
 	}
 	if own := markOf(l, facts.Self()); rs.hasEvent(own) {
 		r := rs.recipient(l.from)
-		rs.stored.changed = rs.stored.changed || r.HeldOwn != own
+		if r.HeldOwn != own {
+			rs.signals.markChanged()
+		}
 		r.HeldOwn = own
 		rs.applyHeldOwn(l.from, r)
 	}
@@ -24,7 +27,7 @@ func (rs *readers) recordDelivered(l *letter) {
 
 // applyHeldOwn marks this device's own events as delivered to a member, according to the member's last receipt
 // from the relays. It skips a connected member, which reports delivery directly.
-func (rs *readers) applyHeldOwn(d demes.DeviceID, r *recipient) {
+func (rs *Readers) applyHeldOwn(d demes.DeviceID, r *recipient) {
 	if !rs.peers.IsConnected(d) && rs.hasEvent(r.HeldOwn) {
 		rs.peers.Peer(d).RecordHeld(demes.EventID{Device: rs.facts.Self(), Seq: r.HeldOwn.Seq})
 	}
@@ -32,7 +35,7 @@ func (rs *readers) applyHeldOwn(d demes.DeviceID, r *recipient) {
 
 // restoreDelivered reapplies the persisted delivery receipts, once after a restart, so that messages are still
 // shown as delivered. The receipts are not fetched from the relays again.
-func (rs *readers) restoreDelivered() {
+func (rs *Readers) restoreDelivered() {
 	if rs.restored {
 		return
 	}
@@ -44,36 +47,43 @@ func (rs *readers) restoreDelivered() {
 	}
 }
 
-// hasUnpostedRead reports whether the user has a new receipt to post to the store-and-forward relays: a read
-// position, an early receipt, or contents that the last letter named as missing.
-func (m *Mailbox) hasUnpostedRead() bool {
-	if m.hasUnpostedEarly() {
-		return true
-	}
-	gotContents := m.reads.OwnLacks().HasShrunkSince(m.stored.LacksPosted)
-	if m.outbox.ReadMarks().Receipt() <= m.stored.ReadPosted && !gotContents {
-		return false
-	}
-	// Only offline members who use the relays need it. Members who are online get read receipts over links.
-	for d := range m.stored.Recipients {
-		if m.WroteRecently(d) && !m.hosts.Online(d) {
-			return true
+// recordHoldings records the version vector and the spare relays that a device's newest letter names.
+func (rs *Readers) recordHoldings(l *letter, r *recipient) {
+	r.Spares = l.GetSpares()
+	r.holds, r.Pending = map[demes.DeviceID]uint64{}, map[demes.DeviceID]uint64{}
+	for _, raw := range l.GetHave().GetMarks() {
+		mark := wire.GetMark(raw)
+		r.holds[mark.Device] = mark.Seq
+		if author := rs.facts.State().Members[mark.Device]; author != nil && mark.Seq > author.LastSeq {
+			r.Pending[mark.Device] = mark.Seq
 		}
 	}
-	return false
 }
 
-// hasUnpostedEarly reports whether an author without a link lacks an early receipt. With a host, the message settles
-// before a letter would arrive.
-func (m *Mailbox) hasUnpostedEarly() bool {
-	if m.facts.Mode() != demes.ModeProvisional {
-		return false
+// recordNewest records a letter with a higher number than all before. Its sender has this device's log up to index.
+func (rs *Readers) recordNewest(l *letter, r *recipient, index uint64) {
+	r.Number, r.Index, r.OwedSince = l.GetNumber(), max(r.Index, index), 0
+	r.Box, r.NamesBox = cmp.Or(l.GetBox(), r.Box), l.GetBox() != 0
+	r.Revoked = l.GetRevoked()[:min(len(l.GetRevoked()), len(demes.Hash{}))]
+	if r.Number > r.OffAt {
+		r.OffAt, r.Farewell, r.KnowsOut = 0, nil, false
 	}
-	for _, one := range m.receipts.Reporter().Early() {
-		needsLetter := m.WroteRecently(one.Author) && !m.peers.IsConnected(one.Author)
-		if needsLetter && !slices.ContainsFunc(m.stored.EarlyPosted, one.IsCoveredBy) {
-			return true
-		}
-	}
-	return false
+	rs.signals.markChanged()
+}
+
+// recordWrittenAt records when that letter was written, which is not later than now.
+func (rs *Readers) recordWrittenAt(l *letter, r *recipient) {
+	r.WroteAt = int64(min(l.GetNumber(), uint64(max(rs.wall(), 0))))
+}
+
+// recordHail records that a device reads the newest box by a pointer, and has the log only as far as its hail says.
+func (rs *Readers) recordHail(r *recipient, hail *wire.Slip) {
+	r.HailedAt, r.NamesBox, r.OwedSince = hail.GetWrittenMs(), true, 0
+	r.Index, r.holds = rs.sharedIndex(wire.GetHead(hail.GetHead())), nil
+}
+
+// recordWelcome records that this device has let a guest in by mail, who therefore reads letters.
+func (rs *Readers) recordWelcome(r *recipient) {
+	r.Welcomed, r.NamesBox = true, true
+	r.OffAt, r.Farewell, r.KnowsOut = 0, nil, false
 }

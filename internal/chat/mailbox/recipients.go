@@ -1,12 +1,15 @@
 package mailbox
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // A letter is written for the devices that lack something. That is decided by their acknowledgements, not by
@@ -55,105 +58,6 @@ const (
 
 func (r *recipient) hasUsedMail() bool { return r.Number != 0 || r.Welcomed }
 
-// checkLastLetter checks whether the relays still hold this device's last letter (mailbox message). If not, it
-// schedules all unacknowledged data for reposting. It runs once, after the relays have been read to the end.
-func (m *Mailbox) checkLastLetter() {
-	m.keys.DropFormerGroup()
-	if m.inbox.wasRead {
-		return
-	}
-	m.inbox.wasRead = true
-	m.checkAbsence()
-	if m.inbox.mayHaveMissed {
-		m.readers.presumeReceipts()
-	}
-	m.schedule.yield.awaitTurn(m.localLog)
-	m.repeatAfterUpdate()
-	hasExpired := m.wall()-int64(m.stored.Last) > newCopyLife
-	if m.inbox.lastOwn < m.stored.Last && !hasExpired {
-		m.inbox.mayHaveMissed = m.inbox.mayHaveMissed || m.awaitsResend()
-		m.stored.ResendAt, m.stored.Asked = 0, nil // its requests are gone too
-		m.stored.LostAt = m.wall()
-		m.repostUnacknowledged()
-	}
-}
-
-// checkAbsence records whether the last read is so long ago that letters may have expired unread.
-func (m *Mailbox) checkAbsence() {
-	if k := &m.stored; k.ReadAt != 0 && m.wall()-k.ReadAt > letterTTL-day {
-		m.inbox.mayHaveMissed, m.inbox.wasAway = true, true
-	}
-}
-
-// recordRead persists that the box is read, so that a silent chat does not look like an absence. A device that has yet
-// to ask for what it has missed keeps the earlier time.
-func (m *Mailbox) recordRead() {
-	k := &m.stored
-	isAsking := m.inbox.mayHaveMissed || k.Resend != 0 && k.Last < uint64(k.ResendAt)
-	if isAsking || m.wall()-k.ReadAt <= day/2 {
-		return
-	}
-	m.checkAbsence() // the computer may have been suspended
-	if !m.inbox.mayHaveMissed {
-		k.ReadAt, k.changed = m.wall(), true
-	}
-	m.schedule.scheduleGapCheck(m.now())
-}
-
-// Recheck schedules another check for lost messages, to run when the store-and-forward relays have next been read
-// to the end. Call it after the relays were unreachable, since they may have lost their data.
-func (m *Mailbox) Recheck() { m.inbox.wasRead, m.inbox.lastOwn = false, 0 }
-
-// WroteRecently reports whether a device has posted to the chat's mailbox within the last two weeks.
-func (m *Mailbox) WroteRecently(d demes.DeviceID) bool {
-	r := m.stored.Recipients[d]
-	isReader := r != nil && r.Number != 0 && r.OffAt == 0
-	return isReader && m.wall()-r.WroteAt < letterTTL
-}
-
-// recordOnline lists a member for DrainOnline if its last letter is new.
-func (m *Mailbox) recordOnline(d demes.DeviceID) {
-	if m.readers.isOnline(d) && !m.roster.IsOut(d) && !slices.Contains(m.inbox.online, d) {
-		m.inbox.online = append(m.inbox.online, d)
-	}
-}
-
-// DrainOnline returns the members whose letters, read since the last call, are so new that they are probably online.
-func (m *Mailbox) DrainOnline() []demes.DeviceID {
-	online := m.inbox.online
-	m.inbox.online = nil
-	return online
-}
-
-// IsReadBy reports whether a device is known to read the chat's mailbox: it has posted there or has joined
-// through it, has not stopped, and knows the relays in use.
-func (m *Mailbox) IsReadBy(d demes.DeviceID) bool { return m.isUsedBy(d) && !m.IsLongAway(d) }
-
-// IsLongAway reports whether a device uses the mailbox, but has been silent for so long that nothing is repeated for it
-// until it asks.
-func (m *Mailbox) IsLongAway(d demes.DeviceID) bool {
-	return m.isUsedBy(d) && !m.readers.isExpected(d, m.stored.Recipients[d])
-}
-
-func (m *Mailbox) isUsedBy(d demes.DeviceID) bool {
-	r := m.stored.Recipients[d]
-	isReader := r != nil && r.hasUsedMail() && r.OffAt == 0
-	return isReader && !m.readers.isExpelled(d) && !m.stored.looksElsewhere(r)
-}
-
-// anyRecipient reports whether some other device matches.
-func (k *storedState) anyRecipient(matches func(*recipient) bool) bool {
-	for _, r := range k.Recipients {
-		if matches(r) {
-			return true
-		}
-	}
-	return false
-}
-
-// span is a range of sequence numbers. The zero value is empty.
-type span struct{ First, Last uint64 }
-
 // recentMessages is a ring buffer that maps the positions of the newest messages to log indexes. The host reports
 // a member's progress as a message position.
 type recentMessages [256]struct{ position, index uint64 }
@@ -167,44 +71,147 @@ func (r *recentMessages) indexOf(position uint64) uint64 {
 	return 0
 }
 
-// Settled is called for each settled (committed) log entry. If the entry is a chat message, it caches the mapping
-// from message number to log index, because members report their progress by message number.
-func (m *Mailbox) Settled(entry journal.Entry) {
-	if len(m.stored.Boxes) > 0 {
-		m.joinBoxes.Settled(entry)
-		if e := entry.Event; e != nil && e.ID.Device != m.facts.Self() {
-			m.confirmTime(e.SentAt)
+// reads reports whether the device has confirmed that it knows a box or a later one. Until a letter of it names
+// its box, its log stands for that.
+func (r *recipient) reads(b *box) bool {
+	return r.Box >= b.Index || !r.NamesBox && r.Index >= b.Index
+}
+
+// everybody returns the records of the members and of the removed devices that may not know it.
+func (rs *Readers) everybody() map[demes.DeviceID]*recipient {
+	all := map[demes.DeviceID]*recipient{}
+	maps.Copy(all, rs.stored.Expelled)
+	maps.Copy(all, rs.stored.Recipients)
+	return all
+}
+
+// anyRecipient reports whether some other device matches.
+func (rs *Readers) anyRecipient(matches func(*recipient) bool) bool {
+	for _, r := range rs.stored.Recipients {
+		if matches(r) {
+			return true
 		}
 	}
-	if at := &m.readers.recent[entry.Position%uint64(len(m.readers.recent))]; entry.Position != 0 {
-		at.position, at.index = entry.Position, entry.Index
+	return false
+}
+
+// WroteRecently reports whether a device has posted to the chat's mailbox within the last two weeks.
+func (rs *Readers) WroteRecently(d demes.DeviceID) bool {
+	r := rs.stored.Recipients[d]
+	isReader := r != nil && r.Number != 0 && r.OffAt == 0
+	return isReader && rs.wall()-r.WroteAt < letterTTL
+}
+
+// recordOnline lists a member for DrainOnline if its last letter is new.
+func (rs *Readers) recordOnline(d demes.DeviceID) {
+	if rs.isOnline(d) && !rs.roster.IsOut(d) && !slices.Contains(rs.online, d) {
+		rs.online = append(rs.online, d)
 	}
 }
 
-// IsUnannounced reports whether no other member knows yet that the chat uses store-and-forward relays, so that
-// nobody would read a post there.
-func (m *Mailbox) IsUnannounced() bool { return m.stored.Unheard != 0 }
+// DrainOnline returns the members whose letters, read since the last call, are so new that they are probably online.
+func (rs *Readers) DrainOnline() []demes.DeviceID {
+	online := rs.online
+	rs.online = nil
+	return online
+}
 
-// checkAnnounced checks whether another member has learned that the chat uses store-and-forward relays, and if so
-// records that.
-func (m *Mailbox) checkAnnounced() {
-	state, at := m.facts.State(), m.stored.Unheard
-	if at == 0 {
-		return
+// IsReadBy reports whether a device is known to read the chat's mailbox: it has posted there or has joined
+// through it, has not stopped, and knows the relays in use.
+func (rs *Readers) IsReadBy(d demes.DeviceID) bool { return rs.isUsedBy(d) && !rs.IsLongAway(d) }
+
+// IsLongAway reports whether a device uses the mailbox, but has been silent for so long that nothing is repeated for it
+// until it asks.
+func (rs *Readers) IsLongAway(d demes.DeviceID) bool {
+	return rs.isUsedBy(d) && !rs.isExpected(d, rs.stored.Recipients[d])
+}
+
+func (rs *Readers) isUsedBy(d demes.DeviceID) bool {
+	r := rs.stored.Recipients[d]
+	isReader := r != nil && r.hasUsedMail() && r.OffAt == 0
+	return isReader && !rs.isExpelled(d) && !rs.looksElsewhere(r)
+}
+
+// hasOfflineReader reports whether a member who stays reads the mailbox, and is not connected.
+func (rs *Readers) hasOfflineReader() bool {
+	for d := range rs.stored.Recipients {
+		if !rs.roster.IsOut(d) && !rs.peers.IsConnected(d) && rs.IsReadBy(d) {
+			return true
+		}
 	}
-	heard := state.Host != m.facts.Self() || len(state.Members) == 1
-	// A member knows once it has received the log entry that enabled the relays, or if it joined after that entry.
-	for d, member := range state.Members {
-		r := m.stored.Recipients[d]
-		if heard || d == m.facts.Self() {
+	return false
+}
+
+// looksElsewhere reports whether a member is not known to read the relays at which this device's letters are now.
+func (rs *Readers) looksElsewhere(r *recipient) bool {
+	missesSpares := rs.boxes.stored.OnSpares && r.Spares < max(rs.boxes.stored.SparesAt, 1)
+	return r.Index < rs.boxes.stored.RelaysAt || missesSpares
+}
+
+// isAloneOnSpares reports whether this device posts to spare relays that no other member is known to read.
+func (rs *Readers) isAloneOnSpares() bool {
+	for _, r := range rs.stored.Recipients {
+		if !rs.looksElsewhere(r) {
+			return false
+		}
+	}
+	return rs.boxes.stored.OnSpares && len(rs.stored.Recipients) > 0
+}
+
+// hasReadersBefore reports whether some device may still post to a box before b.
+func (rs *Readers) hasReadersBefore(b *box) bool {
+	for _, r := range rs.everybody() {
+		if !r.reads(b) && !r.KnowsOut {
+			return true
+		}
+	}
+	return false
+}
+
+// hasMissedOff reports whether a member does not know that the mailbox is off. Nothing is repeated while it is, so
+// each letter of such a member counts as a request for that news.
+func (rs *Readers) hasMissedOff(d demes.DeviceID, r *recipient) bool {
+	return !rs.boxes.IsOn() && !rs.roster.IsOut(d) && !r.reads(rs.boxes.newest())
+}
+
+// lacksBox reports whether a member's recent letter names a box that begins after the log here ends.
+func (rs *Readers) lacksBox() bool {
+	head := rs.facts.State().Head
+	for d, r := range rs.stored.Recipients {
+		isOfLine := r.Side == nil || r.Side.Line == head.Line
+		isAhead := isOfLine && r.Box > head.Index
+		if isAhead && rs.WroteRecently(d) && !rs.roster.IsOut(d) {
+			return true
+		}
+	}
+	return false
+}
+
+// isAwaitedByMail reports whether an offline member who reads the mailbox lacks a message. It also goes by the
+// delivery receipts, because the recipients are updated only while the box is read.
+func (rs *Readers) isAwaitedByMail(message journal.Entry) bool {
+	for d, member := range rs.facts.State().Members {
+		if rs.peers.IsConnected(d) || !rs.IsReadBy(d) {
 			continue
 		}
-		acknowledged := r != nil && r.Index >= at
-		heard = member.SinceIndex >= at || acknowledged || m.peers.SettledBy(d) >= at
+		joinedLater := message.Index != 0 && member.SinceIndex >= message.Index
+		isDelivered := message.Position != 0 && rs.reads.HeldBy(d) >= message.Position
+		if !joinedLater && !isDelivered && !rs.holds(d, rs.stored.Recipients[d], message.Event.ID, message.Index) {
+			return true
+		}
 	}
-	if heard {
-		m.stored.Unheard, m.stored.changed = 0, true
-		m.publishStatus()
-		m.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages are shown as mailed now
+	return false
+}
+
+// unconfirmedRevocations returns the revocations for the next letter.
+func (rs *Readers) unconfirmedRevocations() []*wire.Revocation {
+	if rs.facts.Config().Planted.Has(planted.Discreet) {
+		return nil
 	}
+	for _, r := range rs.stored.Recipients {
+		if !r.KnowsOut && rs.revocations.areUnconfirmedBy(r) {
+			return rs.revocations.relevant
+		}
+	}
+	return nil
 }

@@ -3,7 +3,6 @@ package mailbox
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
-	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
@@ -12,24 +11,27 @@ import (
 // A device loses its keys if it leaves a line in which they had changed. It rejoins the MLS group with the same
 // three frames as over a link, which letters carry for any member to answer (spec/members.md#rejoining).
 
+// keyFrame is a KeysAsk, KeysInfo or Rejoin frame, with the line of its sender.
+type keyFrame struct {
+	*wire.Frame
+	line uint64
+}
+
 // rejoins holds what letters of this run have said about rejoining. A device without keys repeats its request at
 // each start, so nothing is persisted.
+//
+// Invariant: a request in frames or keyless is from its sender's newest letter.
 type rejoins struct {
-	facts      *session.Facts
-	roster     *session.Roster
-	peers      *session.Peers
+	localLog
+	roster *session.Roster
+	peers  *session.Peers
+
 	keys       *keys.Keys
 	membership *membership.Membership
 
 	frames  map[demes.DeviceID]keyFrame // from each member's newest letter, until it is handled
 	keyless map[demes.DeviceID]bool     // the members whose newest letter asks for help, handled or not
 	posted  demes.Hash                  // of the last frame that this device has posted
-}
-
-// keyFrame is a KeysAsk, KeysInfo or Rejoin frame, with the line of its sender.
-type keyFrame struct {
-	*wire.Frame
-	line uint64
 }
 
 // recordKeyFrame retains the frame about keys in a member's newest letter. A GroupInfo stays valid when a later
@@ -111,29 +113,7 @@ func (rj *rejoins) keyFrameToPost(offer bool) *wire.Frame {
 	return f
 }
 
-// AwaitsHistoryOrKeys reports whether a relay has this device's request for either, and since when in Unix ms.
-func (m *Mailbox) AwaitsHistoryOrKeys() (since int64, isWaiting bool) {
-	if m.keys.NeedsKeys() && m.rejoins.posted != (demes.Hash{}) {
-		return m.facts.State().LogMs, true
-	}
-	isPosted := m.stored.Asked != nil && m.requester.partWait() == 0 && !m.requester.isApplying()
-	return m.stored.WantedSince, isPosted && m.requester.history.MissingUpTo() != 0
-}
+// recordPosted records that a relay has a frame about keys.
+func (rj *rejoins) recordPosted(f *wire.Frame) { rj.posted = demes.Sum(wire.Marshal(f)) }
 
-// boxOfAsker returns the box that a member still reads who has requested the amend that began its successor, or nil
-// if no member has. Such a member would never find the response in the newest box.
-func (m *Mailbox) boxOfAsker() *box {
-	k := &m.stored
-	for _, o := range k.Owed.Due(inventory.Enclosure) {
-		ask := &wire.EnclosureAsk{}
-		if wire.Unmarshal(o.Detail, ask) != nil {
-			continue
-		}
-		for at, b := range k.Boxes[1:] {
-			if m.asksForEntry(ask, b.Index) && len(k.Boxes[at].Relays) > 0 {
-				return k.postingBox(at)
-			}
-		}
-	}
-	return nil
-}
+func (rj *rejoins) reset() { rj.frames, rj.keyless, rj.posted = nil, nil, demes.Hash{} }

@@ -15,18 +15,6 @@ import (
 // partTimeout is how long after a part of its history a device waits for the next without asking, in ms.
 const partTimeout = 15 * 60_000
 
-// requester asks for the contents and the history that this device lacks, and stores the responses.
-type requester struct {
-	localLog
-	peers    *session.Peers
-	contents *contents.Contents
-	history  *history.History
-	stored   *storedState
-	schedule *schedule
-
-	responses []*response // oldest first
-}
-
 // response is an enclosure that this device has decrypted but could not apply yet.
 type response struct {
 	*wire.Enclosed
@@ -37,6 +25,36 @@ type response struct {
 
 // needsLog reports whether a response has contents that can be verified only with the whole history.
 func (r *response) needsLog() bool { return r.at.GetContent() != r.rest.GetContent() }
+
+// requester asks for the contents and the history that this device lacks, and stores the responses.
+//
+// Invariants:
+//   - A response is accepted only while there is a Seed, which is deleted when nothing is missing or the request expires.
+//   - The responses have at most 2*MaxWaiting bytes.
+type requester struct {
+	localLog
+	peers *session.Peers
+
+	contents *contents.Contents
+	history  *history.History
+
+	signals *signals
+
+	stored storedRequest
+
+	responses []*response // oldest first
+}
+
+// storedRequest is the part of requester that survives a restart.
+type storedRequest struct {
+	Seed         []byte // of the key in this device's enclosure request; nil: no response is awaited
+	Asked        []byte // hash of what it requested
+	AskedAt      int64  // Unix ms
+	Wanted       []byte `json:",omitempty"` // the last value of Asked
+	WantedSince  int64  `json:",omitempty"` // Unix ms since when that has been requested in vain
+	ContentsUpTo uint64 `json:",omitempty"` // the contents of its history up to this index have not arrived
+	PartAt       int64  `json:",omitempty"` // Unix ms when the last part of that arrived
+}
 
 // readEnclosure decrypts an enclosure if it answers this device's request.
 func (rq *requester) readEnclosure(from demes.DeviceID, one *wire.Enclosure) {
@@ -65,14 +83,13 @@ func (rq *requester) isApplicable(r *response) bool {
 // applyEnclosure stores the entries of one response, or else its contents. Each step reads from the disk what the one
 // before has written, so it takes a turn of its own.
 func (rq *requester) applyEnclosure() {
-	k := rq.stored
 	at := slices.IndexFunc(rq.responses, rq.isApplicable)
 	if at < 0 || rq.history.IsAdopting() || !rq.facts.IsDurable() {
 		return
 	}
 	r := rq.responses[at]
-	k.changed = true
-	rq.schedule.scheduleGapCheck(rq.now())
+	rq.signals.markChanged()
+	rq.signals.scheduleGapCheck()
 	if len(r.History) > 0 {
 		rq.applyEntries(r)
 		return
@@ -84,24 +101,24 @@ func (rq *requester) applyEnclosure() {
 		rq.contents.Newest().Store(r.GetNewest())
 	}
 	switch {
-	case !r.needsLog() || r.rest.GetContent() >= k.ContentsUpTo:
-	case r.at.GetContent() >= k.ContentsUpTo:
-		k.ContentsUpTo, k.PartAt = r.rest.GetContent(), rq.wall()
+	case !r.needsLog() || r.rest.GetContent() >= rq.stored.ContentsUpTo:
+	case r.at.GetContent() >= rq.stored.ContentsUpTo:
+		rq.stored.ContentsUpTo, rq.stored.PartAt = r.rest.GetContent(), rq.wall()
 	default:
-		k.PartAt = 0 // the part before it is lost
+		rq.stored.PartAt = 0 // the part before it is lost
 	}
 	if isFinished(rq.ownCursor()) {
-		k.Seed, k.PartAt = nil, 0
-		k.OwesLetter = true // it confirms the answer
+		rq.stored.Seed, rq.stored.PartAt = nil, 0
+		rq.signals.oweLetter() // it confirms the answer
 	}
 }
 
 func (rq *requester) applyEntries(r *response) {
-	k, next, last := rq.stored, rq.history.NextMissing(), rq.history.MissingUpTo()
+	next, last := rq.history.NextMissing(), rq.history.MissingUpTo()
 	rq.history.ApplyPart(r.from, r.at.GetEntry(), r.GetOrigin(), r.History)
 	r.History = nil
 	if rq.history.NextMissing() != next {
-		k.ContentsUpTo, k.PartAt = last, rq.wall()
+		rq.stored.ContentsUpTo, rq.stored.PartAt = last, rq.wall()
 	}
 }
 
@@ -146,27 +163,28 @@ func (rq *requester) isApplying() bool {
 // wantsEnclosure reports whether this device should now request an enclosure: missing message contents or chat
 // history, sent through the relays. It also deletes the decryption key of a finished or expired request.
 func (rq *requester) wantsEnclosure() bool {
-	k := rq.stored
 	ask, sum := rq.missingContents()
 	complete := ask == nil && !rq.isApplying()
-	if complete && k.ContentsUpTo != 0 {
-		k.ContentsUpTo, k.changed = 0, true
+	if complete && rq.stored.ContentsUpTo != 0 {
+		rq.stored.ContentsUpTo = 0
+		rq.signals.markChanged()
 	}
-	expired := rq.wall()-max(k.AskedAt, k.PartAt) > 2*letterTTL
-	if k.Seed != nil && (complete || expired) {
-		k.Seed, k.Asked, k.changed = nil, nil, true
+	expired := rq.wall()-max(rq.stored.AskedAt, rq.stored.PartAt) > 2*letterTTL
+	if rq.stored.Seed != nil && (complete || expired) {
+		rq.stored.Seed, rq.stored.Asked = nil, nil
+		rq.signals.markChanged()
 	}
 	if ask == nil || len(rq.facts.State().Members) == 1 {
 		return false
 	}
 	if wait := rq.partWait(); wait > 0 {
-		rq.schedule.gapCheckAt = session.Earlier(rq.schedule.gapCheckAt, rq.now()+wait)
+		rq.signals.scheduleGapCheckAt(rq.now() + wait)
 		return false
 	}
 	// Connected members first get time to supply the data directly.
 	for _, d := range rq.peers.ConnectedMembers() {
 		if until := max(rq.peers.Peer(d).Since(), rq.facts.Log().LastCommitAt()) + othersDelay; until > rq.now() {
-			rq.schedule.gapCheckAt = session.Earlier(rq.schedule.gapCheckAt, until)
+			rq.signals.scheduleGapCheckAt(until)
 			return false
 		}
 	}
@@ -176,23 +194,22 @@ func (rq *requester) wantsEnclosure() bool {
 // isDue reports whether to post the request with a hash. The same one is repeated daily for two weeks, and then weekly
 // until the serviceTimeout.
 func (rq *requester) isDue(sum []byte) bool {
-	k, pause := rq.stored, int64(day)
-	if age := rq.wall() - k.WantedSince; bytes.Equal(sum, k.Wanted) && age > letterTTL {
+	pause := int64(day)
+	if age := rq.wall() - rq.stored.WantedSince; bytes.Equal(sum, rq.stored.Wanted) && age > letterTTL {
 		if age > serviceTimeout {
 			return false
 		}
 		pause = letterTTL - minLifeLeft
 	}
-	return !bytes.Equal(sum, k.Asked) || rq.wall()-k.AskedAt > pause
+	return !bytes.Equal(sum, rq.stored.Asked) || rq.wall()-rq.stored.AskedAt > pause
 }
 
 // recordPosted records that a relay has the request with a hash.
 func (rq *requester) recordPosted(sum []byte) {
-	k := rq.stored
-	if !bytes.Equal(sum, k.Wanted) {
-		k.Wanted, k.WantedSince = sum, rq.wall()
+	if !bytes.Equal(sum, rq.stored.Wanted) {
+		rq.stored.Wanted, rq.stored.WantedSince = sum, rq.wall()
 	}
-	k.Asked, k.AskedAt = sum, rq.wall()
+	rq.stored.Asked, rq.stored.AskedAt = sum, rq.wall()
 }
 
 // enclosureRequest returns the request for missing message contents and history to post next, and the request's
@@ -202,9 +219,28 @@ func (rq *requester) enclosureRequest() (*wire.EnclosureAsk, []byte) {
 		return nil, nil
 	}
 	if rq.stored.Seed == nil {
-		rq.stored.Seed, rq.stored.AskedAt = rq.newSecret(), rq.wall()
+		rq.awaitResponse(rq.newSecret())
 	}
 	ask, sum := rq.missingContents()
 	ask.Key = wire.EnvelopeKey(rq.stored.Seed).PublicKey().Bytes()
 	return ask, sum
 }
+
+// awaitResponse stores the seed of the key to which a response will be encrypted.
+func (rq *requester) awaitResponse(seed []byte) { rq.stored.Seed, rq.stored.AskedAt = seed, rq.wall() }
+
+// askAgain makes the request due, although it has been posted.
+func (rq *requester) askAgain() { rq.stored.Asked = nil }
+
+// restartAsking forgets for how long the request has been in vain.
+func (rq *requester) restartAsking() { rq.stored.Wanted = nil }
+
+// discardFuture caps the stored times at now, and makes the request due.
+func (rq *requester) discardFuture(now int64) {
+	rq.stored.AskedAt = min(rq.stored.AskedAt, now)
+	rq.stored.PartAt = min(rq.stored.PartAt, now)
+	rq.stored.WantedSince = min(rq.stored.WantedSince, now)
+	rq.askAgain()
+}
+
+func (rq *requester) reset() { rq.stored, rq.responses = storedRequest{}, nil }

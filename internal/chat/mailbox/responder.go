@@ -13,13 +13,15 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// responder builds the enclosures that other members have requested.
+// responder builds the enclosures that other members have requested. It has no state.
 type responder struct {
 	localLog
-	roster   *session.Roster
+	roster *session.Roster
+
 	contents *contents.Contents
 	history  *history.History
-	stored   *storedState
+
+	requester *requester
 }
 
 // answer returns the response to a member's encoded request, or nil if this device can supply nothing.
@@ -65,7 +67,7 @@ func (rp *responder) withoutDeleted(all []*wire.Content) []*wire.Content {
 func (rp *responder) canServePart(to demes.DeviceID, ask *wire.EnclosureAsk) bool {
 	at := ask.GetCursor()
 	first := cmp.Or(at.GetEntry(), max(rp.facts.State().MayReadFrom(to), 1))
-	isReceiving := rp.stored.ContentsUpTo != 0
+	isReceiving := rp.requester.stored.ContentsUpTo != 0
 	return !isFinished(at) && !isReceiving && rp.history.CanServe(to, first, max(ask.GetHistory(), at.GetContent()))
 }
 

@@ -54,32 +54,20 @@ func endpoint(scheme, host, port string) string {
 }
 
 // Servers returns what was last passed to SetServers.
-func (m *Mailbox) Servers() Servers { return m.servers }
+func (bs *Boxes) Servers() Servers { return bs.servers }
 
 // SetServers sets the servers that this device knows from all its chats.
-func (m *Mailbox) SetServers(known Servers) {
-	if slices.Equal(m.servers, known) {
+func (bs *Boxes) SetServers(known Servers) {
+	if slices.Equal(bs.servers, known) {
 		return
 	}
-	m.servers = known
-	m.planChanged()
-	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
-}
-
-// UsesServer reports whether the chat's mailbox is at its own server, was there before it was turned off, or is moving
-// there by a link that the user has opened. That needs no consent to public relays (spec/server.md#consent).
-func (m *Mailbox) UsesServer() bool {
-	k := &m.stored
-	last := k.lastOpen()
-	if last == nil { // a device that is out still posts its farewell
-		farewell := m.slips[Short].Next()
-		return farewell != nil && m.servers.HasAny(farewell.Relays)
-	}
-	return m.servers.HasAny(last.Relays) || m.servers.HasAny(k.LinkRelays)
+	bs.servers = known
+	bs.planChanged()
+	bs.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // UsesOnlyServers reports whether no letter can go to a public relay, so that the budgets for those do not apply.
-func (m *Mailbox) UsesOnlyServers() bool {
-	all := slices.Concat(m.Relays(), m.Spares())
-	return len(all) > 0 && !slices.ContainsFunc(all, func(relay string) bool { return !m.servers.Has(relay) })
+func (bs *Boxes) UsesOnlyServers() bool {
+	all := slices.Concat(bs.Relays(), bs.Spares())
+	return len(all) > 0 && !slices.ContainsFunc(all, func(relay string) bool { return !bs.servers.Has(relay) })
 }

@@ -14,9 +14,6 @@ import (
 // (spec/members.md#answers).
 
 const (
-	// absenceTimeout is how long a device may owe an answer and still have letters repeated without a request, in ms.
-	absenceTimeout = 30 * day
-
 	serviceTimeout = session.ServiceTimeout
 	serviceBudget  = session.ServiceBudget
 )
@@ -44,103 +41,77 @@ func (s *service) isActive(now int64) bool {
 	return s.Since != 0 && now-s.Since < serviceTimeout && s.Spent < serviceBudget
 }
 
+func (s *service) setAwaitsKeys(awaits bool) { s.AwaitsKeys = awaits }
+
+func (s *service) discardFuture(now int64) { s.Since = min(s.Since, now) }
+
+func (s *service) end() { *s = service{} }
+
 // updateService applies a device's newest letter, before a request for an enclosure in it is queued. A device writes
 // only after it has read the box, so the letter confirms an enclosure that was posted in full.
-func (m *Mailbox) updateService(l *letter, r *recipient) (isNewResend bool) {
-	k, s, key := &m.stored, &r.Service, inventory.Key{Kind: inventory.Resent, Reader: l.from}
-	s.AwaitsKeys = m.rejoins.keyless[l.from]
-	if !k.isDue(inventory.Enclosure, l.from) && r.Rest == nil {
-		k.Owed.Delete(inventory.Key{Kind: inventory.Enclosure, Reader: l.from})
+func (an *answers) updateService(l *letter, r *recipient) (isNewResend bool) {
+	s, key := &r.Service, inventory.Key{Kind: inventory.Resent, Reader: l.from}
+	s.setAwaitsKeys(an.rejoins.keyless[l.from])
+	if !an.obligations.isDue(inventory.Enclosure, l.from) && r.Rest == nil {
+		an.obligations.Owed.Delete(inventory.Key{Kind: inventory.Enclosure, Reader: l.from})
 	}
-	if o := k.Owed.Find(key); l.GetResend() == 0 || m.roster.IsOut(l.from) {
-		k.Owed.Delete(key)
+	if o := an.obligations.Owed.Find(key); l.GetResend() == 0 || an.roster.IsOut(l.from) {
+		an.obligations.Owed.Delete(key)
 	} else if o == nil || o.Version != l.GetResend() {
 		isNewResend = true
-		k.Owed.Put(inventory.Obligation{Key: key, Version: l.GetResend(), Ends: timing.Wall(r.WroteAt + serviceTimeout)})
+		an.obligations.Owed.Put(inventory.Obligation{Key: key, Version: l.GetResend(), Ends: timing.Wall(r.WroteAt + serviceTimeout)})
 	}
 	switch {
 	case isNewResend || s.AwaitsKeys:
-		s.begin(r.WroteAt, m.facts.State().Head.Index)
-	case l.GetResend() == 0 && k.owed(inventory.Enclosure, l.from) == nil && r.Index >= s.UpTo:
-		*s = service{}
+		s.begin(r.WroteAt, an.facts.State().Head.Index)
+	case l.GetResend() == 0 && an.obligations.owed(inventory.Enclosure, l.from) == nil && r.Index >= s.UpTo:
+		s.end()
 	}
 	return isNewResend
 }
 
 // queueAsk stores a request for an enclosure, of a Unix time in ms.
-func (m *Mailbox) queueAsk(d demes.DeviceID, ask *wire.EnclosureAsk, at int64) {
-	r, key := m.readers.recipient(d), inventory.Key{Kind: inventory.Enclosure, Reader: d}
-	m.stored.Owed.Put(inventory.Obligation{Key: key, Detail: wire.Marshal(ask), Ends: timing.Wall(at + serviceTimeout)})
+func (an *answers) queueAsk(d demes.DeviceID, ask *wire.EnclosureAsk, at int64) {
+	r, key := an.readers.recipient(d), inventory.Key{Kind: inventory.Enclosure, Reader: d}
+	an.obligations.Owed.Put(inventory.Obligation{Key: key, Detail: wire.Marshal(ask), Ends: timing.Wall(at + serviceTimeout)})
 	r.Rest = nil
-	r.Service.begin(at, m.facts.State().Head.Index)
+	an.beginService(r, at)
 }
 
 // queueGuestAsk is queueAsk for a welcome of some bytes. One that answers the same join request again restarts neither
 // the timeout nor the budget.
-func (m *Mailbox) queueGuestAsk(guest demes.DeviceID, ask *wire.EnclosureAsk, welcomeSize int) {
-	r := m.readers.recipient(guest)
+func (an *answers) queueGuestAsk(guest demes.DeviceID, ask *wire.EnclosureAsk, welcomeSize int) {
+	r := an.readers.recipient(guest)
 	before := r.Service
-	m.queueAsk(guest, ask, cmp.Or(m.joinBoxes.RequestedAt(guest), m.wall()))
+	an.queueAsk(guest, ask, cmp.Or(an.joinBoxes.RequestedAt(guest), an.wall()))
 	if r.Service.Since == before.Since {
 		r.Service.charge(before.Spent + welcomeSize)
 	}
-}
-
-// mayServe reports whether answers may be repeated for a device: it is not out, and has not said farewell.
-func (m *Mailbox) mayServe(d demes.DeviceID) bool {
-	r := m.stored.Recipients[d]
-	return !m.roster.IsOut(d) && (r == nil || r.OffAt == 0)
+	r.OwnBefore = an.facts.State().Members[an.facts.Self()].LastSeq
 }
 
 // endServices ends the services that are over.
-func (m *Mailbox) endServices() {
-	k := &m.stored
-	for d, r := range k.Recipients {
+func (an *answers) endServices() {
+	for d, r := range an.readers.stored.Recipients {
 		s := &r.Service
 		if s.Spent >= serviceBudget {
-			m.joinBoxes.Forget(d)
+			an.joinBoxes.Forget(d)
 		}
-		if s.Since != 0 && (!s.isActive(m.wall()) || !m.mayServe(d)) {
-			*s, k.changed = service{}, true
-		}
-	}
-}
-
-// awaitsResend reports whether this device still repeats its own resend request.
-func (m *Mailbox) awaitsResend() bool {
-	return m.stored.Resend != 0 && m.wall()-m.stored.ResendAt < serviceTimeout
-}
-
-// recordOwed starts the absenceTimeout of each device that has to acknowledge a letter that this one has posted.
-func (m *Mailbox) recordOwed(l *wire.LetterBody) {
-	for d, r := range m.stored.Recipients {
-		lacksRevocation := r.NamesBox && m.revocations.areUnconfirmedBy(r)
-		lacksOrder := l.GetOrder() != nil && r.Index < m.facts.State().Head.Index
-		if lacksRevocation || lacksOrder || m.readers.lacksPending(d, r) {
-			r.owe(m.wall())
+		if s.Since != 0 && (!s.isActive(an.wall()) || !an.readers.mayServe(d)) {
+			s.end()
+			an.signals.markChanged()
 		}
 	}
 }
 
-// recordOwedSince does the same for the backlog, which some member last posted at a Unix time in ms.
-func (rs *readers) recordOwedSince(postedAt int64) {
-	for d, r := range rs.stored.Recipients {
-		isUnanswered := postedAt > max(r.OwedUntil, r.WroteAt)
-		if isUnanswered && (r.Index < rs.stored.Settled || rs.lacksPending(d, r)) {
-			r.OwedSince, r.OwedUntil = cmp.Or(r.OwedSince, postedAt), postedAt
-			rs.stored.changed = true
-		}
-	}
+// beginService serves a device that has made a request at a Unix time in ms.
+func (an *answers) beginService(r *recipient, at int64) {
+	r.Service.begin(at, an.facts.State().Head.Index)
 }
 
-// owe records a post that the device has to answer. Only time in which it was repeated counts as its absence.
-func (r *recipient) owe(now int64) {
-	if pause := now - r.OwedUntil; r.OwedSince != 0 && pause > letterTTL && !r.hasLapsed() {
-		r.OwedSince += pause - letterTTL
+// discardFuture caps the times of the requests at now.
+func (an *answers) discardFuture(now int64) {
+	for _, r := range an.readers.everybody() {
+		r.Service.discardFuture(now)
 	}
-	r.OwedSince, r.OwedUntil = cmp.Or(r.OwedSince, now), now
-}
-
-func (r *recipient) hasLapsed() bool {
-	return r.OwedSince != 0 && r.OwedUntil-r.OwedSince >= absenceTimeout
 }

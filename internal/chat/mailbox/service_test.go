@@ -29,17 +29,17 @@ func TestAServiceEndsWithItsBudgetUntilTheNextRequest(t *testing.T) {
 
 func TestWhatTheLastReleaseHasPostedStaysMailed(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
-	m := &Mailbox{localLog: localLog{facts: sessiontest.As(log, log.A[1]).Facts}}
+	m := mailboxOf(sessiontest.As(log, log.A[1]))
 	self := m.facts.Self()
 	stored := `{"Order":7,"Settled":8,"Reposted":1000,"Posted":{"` + self.String() + `":{"First":2,"Last":5}}}`
-	if err := json.Unmarshal([]byte(stored), &m.stored); err != nil {
+	if err := json.Unmarshal([]byte(stored), m.state()); err != nil {
 		t.Fatal(err)
 	}
 	m.restoreLegacy([]byte(stored))
-	if m.mailedSpan() != (span{2, 5}) || m.stored.cursor != (cursor{7, 8}) {
-		t.Errorf("events %v are mailed, and the cursor is %v", m.mailedSpan(), m.stored.cursor)
+	if m.backlog.mailedSpan() != (span{2, 5}) || m.backlog.stored.cursor != (cursor{7, 8}) {
+		t.Errorf("events %v are mailed, and the cursor is %v", m.backlog.mailedSpan(), m.backlog.stored.cursor)
 	}
-	inv := m.stored.Inventory
+	inv := m.backlog.stored.Inventory
 	if want := int64(1000 + letterTTL); inv.Event(demes.EventID{Device: self, Seq: 3}).Until != want || inv.Order.Find(7).Until != want {
 		t.Errorf("the inventory is %+v, want copies until %d", inv, want)
 	}
@@ -47,11 +47,10 @@ func TestWhatTheLastReleaseHasPostedStaysMailed(t *testing.T) {
 
 func TestARepeatedWelcomeRestartsNoBudget(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
-	m, guest := &Mailbox{localLog: localLog{facts: sessiontest.As(log, log.A[0]).Facts}}, log.A[1].ID
-	m.readers = &readers{localLog: m.localLog, stored: &m.stored}
-	m.joinBoxes = joinbox.New(m.facts, nil, nil, nil, nil, &joinbox.Stored{Requests: []joinbox.Request{{Device: guest, Since: day}}}, nil, joinbox.Owner{})
+	m, guest := mailboxOf(sessiontest.As(log, log.A[0])), log.A[1].ID
+	m.storedJoinBoxes.Requests = []joinbox.Request{{Device: guest, Since: day}}
 	for i, want := range []bool{true, true, false} {
-		m.queueGuestAsk(guest, &wire.EnclosureAsk{}, serviceBudget/2)
+		m.answers.queueGuestAsk(guest, &wire.EnclosureAsk{}, serviceBudget/2)
 		if got := m.readers.recipient(guest).Service.isActive(2 * day); got != want {
 			t.Errorf("after %d repetitions of half the budget, the guest is served: %t", i, got)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -22,30 +23,56 @@ type sideNews struct {
 
 // adds reports whether the news is worth a letter after an earlier one.
 func (n sideNews) adds(posted sideNews) bool {
-	n.Day = cmp.Or(n.Day, posted.Day)
-	return n != posted
+	return sideNews{n.Line, n.Known, n.Followers, cmp.Or(n.Day, posted.Day)} != posted
+}
+
+// Sides tracks from which lines the members write, and passes their reports to package recovery.
+//
+// Invariants:
+//   - A member's report is that of its newest letter.
+//   - After publishSides, package recovery has reports only if the boxes are read to their end.
+type Sides struct {
+	localLog
+	roster *session.Roster
+	hosts  *session.Hosts
+
+	recovery *recovery.Recovery
+
+	readers *Readers
+	phases  *phases
+
+	stored storedSides
+
+	hasNewSides bool  // a member's report has changed since publishSides
+	sidesDay    int64 // the day for which the reports were published; 0: none are
+}
+
+// storedSides is the part of Sides that survives a restart.
+type storedSides struct {
+	LineAt      int64 `json:",omitempty"` // Unix ms when this device entered Line
+	ContestedAt int64 `json:",omitempty"` // Unix ms of the last letter from a rival line
 }
 
 // recordSide stores the report in a member's letter, which must be that member's newest. A member who is being
 // removed brings nobody along.
-func (m *Mailbox) recordSide(l *letter, r *recipient) {
+func (sd *Sides) recordSide(l *letter, r *recipient) {
 	if l.GetSide() == nil && r.Side == nil {
 		return
 	}
-	r.Side, m.inbox.hasNewSides = nil, true
-	if l.GetSide() == nil || m.roster.IsOut(l.from) {
+	r.Side, sd.hasNewSides = nil, true
+	if l.GetSide() == nil || sd.roster.IsOut(l.from) {
 		return
 	}
-	if report, err := m.recovery.ReadSide(l.from, wire.GetHead(l.GetHave().GetHead()), l.GetSide()); err == nil {
+	if report, err := sd.recovery.ReadSide(l.from, wire.GetHead(l.GetHave().GetHead()), l.GetSide()); err == nil {
 		r.Side = &report
 	}
 }
 
 // reports returns the reports of the members who have written recently.
-func (m *Mailbox) reports() map[demes.DeviceID]recovery.Report {
+func (sd *Sides) reports() map[demes.DeviceID]recovery.Report {
 	out := map[demes.DeviceID]recovery.Report{}
-	for d, r := range m.stored.Recipients {
-		if r.Side != nil && m.WroteRecently(d) {
+	for d, r := range sd.readers.stored.Recipients {
+		if r.Side != nil && sd.readers.WroteRecently(d) {
 			out[d] = *r.Side
 		}
 	}
@@ -54,27 +81,27 @@ func (m *Mailbox) reports() map[demes.DeviceID]recovery.Report {
 
 // publishSides passes the members' reports to package recovery if they have changed, or may have expired. They
 // count only while the box is read to its end.
-func (m *Mailbox) publishSides() {
-	in, today := &m.inbox, m.wall()/day
-	if !m.read {
+func (sd *Sides) publishSides() {
+	today := sd.wall() / day
+	if !sd.phases.read {
 		today = 0
 	}
-	if len(m.facts.Lines().Known) == 0 || !in.hasNewSides && in.sidesDay == today {
+	if len(sd.facts.Lines().Known) == 0 || !sd.hasNewSides && sd.sidesDay == today {
 		return
 	}
-	in.hasNewSides, in.sidesDay = false, today
-	if m.read {
-		m.recovery.SetReports(m.reports())
+	sd.hasNewSides, sd.sidesDay = false, today
+	if sd.phases.read {
+		sd.recovery.SetReports(sd.reports())
 	} else {
-		m.recovery.SetReports(nil)
+		sd.recovery.SetReports(nil)
 	}
 }
 
 // HasRival reports whether a member has recently written from another line.
-func (m *Mailbox) HasRival() bool {
-	for d, r := range m.stored.Recipients {
-		isElsewhere := r.Side != nil && r.Side.Line != m.facts.State().Head.Line
-		if isElsewhere && m.WroteRecently(d) && !m.roster.IsOut(d) {
+func (sd *Sides) HasRival() bool {
+	for d, r := range sd.readers.stored.Recipients {
+		isElsewhere := r.Side != nil && r.Side.Line != sd.facts.State().Head.Line
+		if isElsewhere && sd.readers.WroteRecently(d) && !sd.roster.IsOut(d) {
 			return true
 		}
 	}
@@ -82,28 +109,30 @@ func (m *Mailbox) HasRival() bool {
 }
 
 // currentSideNews returns what the other members need to know of this device's side now.
-func (m *Mailbox) currentSideNews() sideNews {
-	news := sideNews{Line: m.facts.State().Head.Line, Known: len(m.facts.Lines().Known)}
-	if news.Known > 0 && m.HasRival() {
-		news.Followers = m.recovery.SideForLetter(false).GetFollowers()
+func (sd *Sides) currentSideNews() sideNews {
+	known := len(sd.facts.Lines().Known)
+	var followers uint32
+	var today int64
+	if known > 0 && sd.HasRival() {
+		followers = sd.recovery.SideForLetter(false).GetFollowers()
 	}
-	if m.wall()-m.stored.ContestedAt < letterTTL && slices.Contains(slices.Concat(m.hosts.Quorums()...), m.facts.Self()) {
-		news.Day = m.wall() / day
+	if sd.wall()-sd.stored.ContestedAt < letterTTL && slices.Contains(slices.Concat(sd.hosts.Quorums()...), sd.facts.Self()) {
+		today = sd.wall() / day
 	}
-	return news
+	return sideNews{Line: sd.facts.State().Head.Line, Known: known, Followers: followers, Day: today}
 }
 
 // recordContest records a letter from a line that this device's does not continue. Even an outdated one counts: another
 // member may have read it as the newest, and follows it unless the voters show that they still come.
-func (m *Mailbox) recordContest(l *letter) {
-	if l.GetSide() != nil && !m.facts.Lines().Continues(m.facts.State().Head.Line, l.GetHave().GetHead().GetLine()) {
-		m.stored.ContestedAt = max(m.stored.ContestedAt, int64(min(l.GetNumber(), uint64(max(m.wall(), 0)))))
+func (sd *Sides) recordContest(l *letter) {
+	if l.GetSide() != nil && !sd.facts.Lines().Continues(sd.facts.State().Head.Line, l.GetHave().GetHead().GetLine()) {
+		sd.stored.ContestedAt = max(sd.stored.ContestedAt, int64(min(l.GetNumber(), uint64(max(sd.wall(), 0)))))
 	}
 }
 
 // isReported reports whether the newest letter of some member comes from a line.
-func (m *Mailbox) isReported(line uint64) bool {
-	for _, r := range m.stored.Recipients {
+func (sd *Sides) isReported(line uint64) bool {
+	for _, r := range sd.readers.stored.Recipients {
 		if r.Side != nil && r.Side.Line == line {
 			return true
 		}
@@ -111,33 +140,16 @@ func (m *Mailbox) isReported(line uint64) bool {
 	return false
 }
 
-// followLine adjusts the records of what the box and the members have, after this device has entered another line.
-// Beyond the entries that both lines share, they describe the wrong one.
-func (m *Mailbox) followLine() {
-	k, line := &m.stored, m.facts.State().Head.Line
-	if k.Line == line {
-		return
-	}
-	shared := max(m.facts.Lines().SharedUpTo(k.Line, line)+1, m.facts.Log().First()) - 1
-	k.Line = line
-	m.unmarkOrder(shared)
-	m.inbox.order, m.inbox.hasNewSides = 0, true
-	k.LineAt, k.ContestedAt = m.wall(), 0
-	k.Asked = nil // members answer only requests from their own line
-	for _, r := range k.Recipients {
-		r.Index = min(r.Index, shared)
-		if r.Side != nil && r.Side.Line == line {
-			r.Index = r.Side.Index
-			m.inbox.order = max(m.inbox.order, r.Side.Index) // its letters may be behind the cursor
-		}
-	}
+// enterLine records that this device has entered another line.
+func (sd *Sides) enterLine() {
+	sd.stored.LineAt, sd.stored.ContestedAt = sd.wall(), 0
+	sd.hasNewSides = true
 }
 
-// postingBox returns the box that gets the letters meant for the box at position at. That is an earlier one if the
-// secret was renewed in a line that this device has left, because the members here may not know it.
-func (k *storedState) postingBox(at int) *box {
-	for at > 0 && k.Boxes[at].Unsettled && slices.Equal(k.Boxes[at].Relays, k.Boxes[at-1].Relays) {
-		at--
-	}
-	return k.Boxes[at]
+// discardFuture caps the stored times at now.
+func (sd *Sides) discardFuture(now int64) {
+	sd.stored.LineAt = min(sd.stored.LineAt, now)
+	sd.stored.ContestedAt = min(sd.stored.ContestedAt, now)
 }
+
+func (sd *Sides) reset() { sd.stored, sd.hasNewSides, sd.sidesDay = storedSides{}, false, 0 }

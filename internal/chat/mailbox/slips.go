@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -93,39 +94,54 @@ func (q *SlipQueue) tick(now int64) {
 	}
 }
 
-// Slips returns the queue of a lane.
-func (m *Mailbox) Slips(lane Lane) *SlipQueue { return &m.slips[lane] }
+func (q *SlipQueue) clear() { *q = SlipQueue{} }
 
-// postResponse queues the response to a join request. One relay is enough for a slip, and a guest may know only the
-// newest. So while older ones are in use, those of the newest box get a slip of their own.
-func (m *Mailbox) postResponse(secret demes.Hash, raw []byte, onPosted func()) (isQueued func() bool) {
-	all, newest := m.Plan().Invites.Relays, m.Relays()
-	slips := []*Slip{{Relays: all, Secret: secret, Raw: raw, IsUrgent: true}}
-	if len(newest) > 0 && len(newest) < len(all) {
-		slips = append(slips, &Slip{Relays: newest, Secret: secret, Raw: raw, IsUrgent: true})
-	}
-	for _, s := range slips {
-		m.slips[Responses].Post(s, onPosted)
-	}
-	return func() bool { return slices.ContainsFunc(slips, m.slips[Responses].Has) }
+// slips signs slips, and holds the queue of each lane.
+//
+// Invariant: a farewell replaces all that is queued.
+type slips struct {
+	localLog
+	out *session.Turn
+
+	numbering *numbering
+	boxes     *Boxes
+	readers   *Readers
+
+	lanes [Lanes]SlipQueue
 }
 
 // slipTo returns a slip for one of the chat's boxes.
-func (m *Mailbox) slipTo(b *box, s *wire.Slip) *Slip {
-	return &Slip{Relays: b.Relays, Spares: m.sparesFor(b), Secret: b.secretIn(weekOf(m.wall())), Raw: m.signSlip(s, m.stored.Number)}
+func (sl *slips) slipTo(b *box, s *wire.Slip) *Slip {
+	return &Slip{Relays: b.Relays, Spares: sl.boxes.sparesFor(b), Secret: b.secretIn(weekOf(sl.wall())), Raw: sl.signSlip(s, sl.numbering.Number)}
 }
 
-// stepSlip handles a slip from one of the chat's boxes. raw is its letter.
-func (m *Mailbox) stepSlip(from demes.DeviceID, s *wire.Slip, raw []byte) {
-	switch {
-	case from == m.facts.Self():
-	case s.GetFarewell() != wire.Slip_NONE:
-		m.readers.recordFarewell(from, s, raw)
-	case m.roster.IsOut(from):
-	case s.GetHail():
-		m.answerHail(from, s)
-	case s.GetPart() != nil:
-		m.recordAnswer(from, s.GetPart(), min(s.GetWrittenMs(), m.wall())+letterTTL)
-		m.requester.readEnclosure(from, s.GetPart())
+// queueFarewell replaces all queued slips by a farewell.
+func (sl *slips) queueFarewell(why wire.Slip_Farewell) {
+	sl.clear()
+	if sl.boxes.IsOn() && len(sl.readers.stored.Recipients) > 0 {
+		farewell := sl.slipTo(sl.boxes.newest(), &wire.Slip{Kind: &wire.Slip_Farewell_{Farewell: why}})
+		farewell.IsUrgent = true
+		sl.lanes[Short].add(farewell)
+	}
+}
+
+// hailLeads asks in each lead for the entries that lead up to it, once in a run.
+func (sl *slips) hailLeads() {
+	for _, l := range sl.boxes.distinctLeads(weekOf(sl.wall())) {
+		if !l.hailed {
+			l.hailed = true
+			hail := sl.slipTo(&l.box, &wire.Slip{Head: wire.PutHead(sl.facts.State().Head), Kind: &wire.Slip_Hail{Hail: true}})
+			sl.lanes[Short].Post(hail, func() {
+				l.isHailPosted = true
+				sl.out.Notify(session.Notice{Kind: session.NoticeMode})
+			})
+		}
+	}
+}
+
+// clear drops all queued slips.
+func (sl *slips) clear() {
+	for lane := range sl.lanes {
+		sl.lanes[lane].clear()
 	}
 }

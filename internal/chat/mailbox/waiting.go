@@ -3,10 +3,8 @@ package mailbox
 import (
 	"slices"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/replication"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // The caller passes each letter once. So a letter of which some part cannot be used yet waits, whatever the reason,
@@ -80,76 +78,13 @@ func (w *waitlist) parts(counts func(*letter) bool) (all, fresh []replication.Pa
 	return all, fresh
 }
 
+// markTried records the state in which the letters were last retried.
+func (w *waitlist) markTried(at retryState) { w.triedAt = at }
+
+func (w *waitlist) clear() { *w = waitlist{} }
+
 // needsResend reports whether a waiting letter shows a gap that no resend request covers.
 func (l *letter) needsResend() bool {
 	hasOrder := l.Order != nil && !l.isOfLeftLine
 	return !l.isRequested && (!l.recorded || len(l.Events) > 0 || hasOrder)
-}
-
-// retryState returns the current state of all that a waiting letter may depend on.
-func (m *Mailbox) retryState() retryState {
-	_, hosted := m.hosts.CurrentHost()
-	return retryState{m.progress(), m.proofs.Version(), hosted, m.facts.Moving()}
-}
-
-// retryWaiting retries the waiting letters until they make no more progress, and drops those that have expired.
-func (m *Mailbox) retryWaiting() {
-	w := &m.inbox.waiting
-	for len(w.letters) > 0 && !m.facts.Gone() && w.triedAt != m.retryState() {
-		w.triedAt = m.retryState()
-		w.remove(func(l *letter) bool { return m.apply(l) || m.now()-l.readAt > letterTTL })
-		m.joinParts()
-	}
-}
-
-// acceptStrangersEvents handles the events that a stranger's order may name. Their authors have signed them. It
-// ignores this device's own, so that no stranger can make it stop as an old copy.
-func (m *Mailbox) acceptStrangersEvents(l *letter) {
-	if l.recorded || l.Order == nil {
-		return
-	}
-	self := m.facts.Self()
-	isIgnored := func(raw *wire.Event) bool {
-		author := wire.GuessID(raw.GetBody()).Device
-		return !m.lacks(raw) || author == self || !m.maySpeakFor(l.from, author)
-	}
-	fresh := slices.DeleteFunc(slices.Clone(l.Events), isIgnored)
-	_ = m.stepEvents(self, &wire.Events{Events: fresh}) // it has accepted the valid ones
-}
-
-// maySpeakFor reports whether a stranger may pass on what a device has signed. Anybody can make a key, so a revoked
-// device could pose as a stranger. Only one that has revoked it may, as the new phone after a move.
-func (m *Mailbox) maySpeakFor(stranger, signer demes.DeviceID) bool {
-	if !m.roster.IsRevoked(signer) {
-		return true
-	}
-	account := m.facts.State().AccountOf(signer)
-	by := wire.AccountDevice{Account: account, Device: stranger}
-	isByStranger := func(one *wire.Revocation) bool { return wire.Certified(one.GetBy()) == by }
-	return !m.roster.HasRevoked(by) && slices.ContainsFunc(m.revocations.of(signer), isByStranger)
-}
-
-// mayTakeOrder reports whether a stranger may pass on all the signatures that prove its letter's order.
-func (m *Mailbox) mayTakeOrder(l *letter) bool {
-	isBarred := func(ack *wire.SignedHead) bool { return !m.maySpeakFor(l.from, wire.Device(ack.GetDevice())) }
-	signed := l.Order.GetSigned()
-	return !isBarred(signed) && !slices.ContainsFunc(signed.GetAcks(), isBarred)
-}
-
-// joinParts applies the order that the waiting letters add up to.
-func (m *Mailbox) joinParts() {
-	all, fresh := m.inbox.waiting.parts(m.mayTakeOrder)
-	if len(fresh) < len(all) { // no outdated part may block the response to a resend request
-		m.replication.JoinParts(fresh)
-	}
-	if len(all) > 0 {
-		m.replication.JoinParts(all)
-	}
-}
-
-// awaitsKeys reports whether a letter has dispatches that a commit which this device lacks may let it open.
-func (m *Mailbox) awaitsKeys(l *letter) bool {
-	head, own := l.GetHave().GetHead(), m.facts.State().Head
-	isAhead := head.GetLine() == own.Line && head.GetIndex() > own.Index
-	return isAhead && len(l.Dispatches) > 0 && l.from != m.facts.Self()
 }

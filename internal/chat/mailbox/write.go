@@ -5,8 +5,14 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
+	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
+	"github.com/demes-chat/demes/internal/chat/mailraft"
+	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/receipts"
+	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
@@ -18,24 +24,7 @@ const (
 	maxLetterBytes = 256 << 10
 	// markBytes is the approximate size of a settled entry that only refers to its event.
 	markBytes = 100
-	// minResendDelay is the initial backoff between a device's requests to resend everything, in ms.
-	minResendDelay = 60_000
 )
-
-// wantsResend reports whether this device should ask the members to post their data to the store-and-forward
-// relays again. It asks when data is missing, or when it needs a member to confirm that the local state is not an
-// outdated backup.
-func (m *Mailbox) wantsResend() bool {
-	s, facts := &m.schedule, m.facts
-	isUnderWay := m.stored.Resend != 0 && m.wall()-m.stored.ResendAt < day
-	backingOff := s.resendRequestedAt != 0 && m.now() < s.resendRequestedAt+s.resendDelay
-	if facts.FatalError() != nil || len(facts.State().Members) == 1 || backingOff {
-		return false
-	}
-	mayRequest := !isUnderWay || s.resendRequestedAt != 0
-	needsConfirmation := !facts.Checked() && !isUnderWay // a request is answered once, and that answer may be lost
-	return m.hasGap() && mayRequest || needsConfirmation
-}
 
 // Letter is a signed store-and-forward message that is ready to be posted to the relays.
 type Letter struct {
@@ -53,68 +42,131 @@ type Letter struct {
 	onSpares    bool // only a spare relay has taken it
 }
 
-// resendBackoff spaces the requests to resend what is missing.
-var resendBackoff = timing.Backoff[int64]{Min: minResendDelay, Max: day}
+// Writer decides when the next letter is due, composes it, and records what became of it. Times are Mono ms; 0 means
+// never.
+//
+// Invariants:
+//   - A letter is composed only while the boxes are read to their end, and the log is durable.
+//   - Its content counts as posted only once a relay has accepted it: Posted alone updates the fields named so.
+type Writer struct {
+	localLog
+	roster *session.Roster
+	peers  *session.Peers
+	hosts  *session.Hosts
+	reads  *session.Reads
+	out    *session.Turn
+
+	outbox   *outbox.Outbox
+	receipts *receipts.Receipts
+	contents *contents.Contents
+	recovery *recovery.Recovery
+	proofs   *proof.Proofs
+	council  *mailraft.Raft
+
+	signals     *signals
+	numbering   *numbering
+	obligations *obligations
+	revocations *Revocations
+	rejoins     *rejoins
+	boxes       *Boxes
+	readers     *Readers
+	backlog     *Backlog
+	requester   *requester
+	catchUp     *CatchUp
+	joinBoxes   *joinbox.Boxes
+	phases      *phases
+	sides       *Sides
+	copyCheck   *copyCheck
+	slips       *slips
+	stragglers  *stragglers
+	answers     *answers
+	repeater    *repeater
+
+	stored storedWriter
+
+	seen   progress // of the log when a scan was last scheduled for it
+	proven uint64   // the index up to which the log was proven at the last review
+	own    uint64   // this device's last sequence number then
+
+	received      bool   // a letter has brought data since this device last posted
+	hasNewMessage bool   // that includes an event, whose author waits for a tick
+	lastHave      []byte // the encoded version vector in this device's last letter
+	receiptAt     int64
+	receiptedAt   int64
+	receiptDelay  int64
+
+	councilAt int64 // when this device's Raft state has to be posted
+}
+
+// storedWriter is the part of Writer that survives a restart.
+type storedWriter struct {
+	Revoked       []byte           `json:",omitempty"` // the hash of the revocations for which a letter was last scheduled
+	RevokedPosted []byte           `json:",omitempty"` // that hash in the last letter that a relay has accepted
+	RemovalFrom   uint64           `json:",omitempty"` // letters from this number on have the user's last removal; 0: one is posted
+	EarlyPosted   []receipts.Early `json:",omitempty"` // the early receipts in this device's last letter
+	ReadPosted    uint64           `json:",omitempty"` // the read receipt in this device's last letter
+	LacksPosted   session.Lacks    `json:",omitzero"`  // the missing contents in this device's last letter
+	CouncilPosted demes.Hash       `json:",omitzero"`  // the councilHash when the whole order was last posted
+	SidePosted    sideNews         `json:",omitzero"`  // what this device's last letter said of its side
+}
 
 // Compose builds and signs the next letter (store-and-forward message), or returns nil if none is due. The caller
 // must persist the chat's pending writes before posting the letter.
-func (m *Mailbox) Compose() *Letter {
-	facts, k, s := m.facts, &m.stored, &m.schedule
-	if !m.IsDue() || !facts.IsDurable() || facts.Gone() {
+func (w *Writer) Compose() *Letter {
+	facts := w.facts
+	if !w.IsDue() || !facts.IsDurable() || facts.Gone() {
 		return nil
 	}
-	m.readers.updateRecipients()
-	p := m.gather()
+	w.backlog.updateReaders()
+	p := w.gather()
 	if p.box == nil {
-		m.publishStatus()
+		w.phases.publishStatus()
 		return nil
 	}
-	if !s.urgent && p.oldest != 0 && len(m.peers.ConnectedMembers()) > 0 { // the delay of these events has not passed yet
+	if !w.signals.urgent && p.oldest != 0 && len(w.peers.ConnectedMembers()) > 0 { // the delay of these events has not passed yet
 		p = parcel{box: p.box, isOld: p.isOld, more: true}
 	}
-	earlier := m.boxOfAsker()
+	earlier := w.answers.boxOfAsker()
 	if earlier != nil { // it gets only the responses, because a removed device may know its secret
 		p = parcel{box: earlier, more: true}
 	}
-	k.Number, k.changed = max(k.Number+1, k.Began, uint64(max(m.wall(), 0))), true
-	m.out.MakeStrict()
-	if !p.isClosed && m.wantsResend() {
-		k.Resend, k.ResendAt = facts.Config().Rand()>>1|1, m.wall()
-		s.resendRequestedAt, s.resendDelay = m.now(), resendBackoff.Next(s.resendDelay)
-		m.inbox.mayHaveMissed = false
-		m.inbox.waiting.markRequested()
+	w.numbering.advance(w.wall())
+	w.signals.markChanged()
+	w.out.MakeStrict()
+	if !p.isClosed && w.catchUp.wantsResend() {
+		w.catchUp.requestResend()
 	}
-	body := &wire.LetterBody{Chat: facts.RawChatID(), Number: k.Number, Have: m.have(), Held: facts.State().Position, Events: p.events, More: p.more, Resend: k.Resend}
-	body.Read, body.Spares = m.outbox.ReadMarks().Receipt(), k.sparesMark()
-	body.Box, body.Farewells = k.newest().Index, k.farewells()
-	body.Revoked, body.Revocations = m.revocations.hash, m.unconfirmedRevocations()
-	body.Accepted = m.joinBoxes.Accepted()
-	body.Lacks = m.reads.OwnLacks().Wire()
-	body.Early = receipts.PutEarly(m.receipts.Reporter().Early())
-	body.Council, body.Proof = m.composeCouncil(), m.proofs.Compose()
+	body := &wire.LetterBody{Chat: facts.RawChatID(), Number: w.numbering.Number, Have: w.have(), Held: facts.State().Position, Events: p.events, More: p.more, Resend: w.catchUp.stored.Resend}
+	body.Read, body.Spares = w.outbox.ReadMarks().Receipt(), w.boxes.sparesMark()
+	body.Box, body.Farewells = w.boxes.newest().Index, w.readers.farewells()
+	body.Revoked, body.Revocations = w.revocations.hash, w.readers.unconfirmedRevocations()
+	body.Accepted = w.joinBoxes.Accepted()
+	body.Lacks = w.reads.OwnLacks().Wire()
+	body.Early = receipts.PutEarly(w.receipts.Reporter().Early())
+	body.Council, body.Proof = w.composeCouncil(), w.proofs.Compose()
 	if isSuperseded := p.isOld || p.isClosed || earlier != nil; isSuperseded && p.box.isStale(facts.State()) {
 		body.Council.Append, body.Council.Settled = nil, nil // a former member may read along
 	}
-	for _, e := range m.copyCheck.proofs {
+	for _, e := range w.copyCheck.forks {
 		body.Events = append(body.Events, wire.PutEvent(e))
 	}
 	if signed := (&wire.SignedHead{}); len(p.order) > 0 && wire.Unmarshal(p.signed.Raw, signed) == nil {
-		body.Order = &wire.Settled{From: p.from, Entries: p.order, Signed: m.proofs.Attach(signed, p.from)}
+		body.Order = &wire.Settled{From: p.from, Entries: p.order, Signed: w.proofs.Attach(signed, p.from)}
 	}
 	if earlier == nil && !p.isAhead {
-		for _, o := range k.Owed.Due(inventory.Resent) {
+		for _, o := range w.obligations.Owed.Due(inventory.Resent) {
 			body.Resent = append(body.Resent, o.Version)
 		}
 	}
-	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(m.wall())), body: body, parcel: p, staleBefore: k.StaleBefore}
-	offersKeys := m.HasRival() || k.anyRecipient(func(r *recipient) bool { return r.Service.AwaitsKeys })
-	body.Side, body.Keys, l.side = m.recovery.SideForLetter(len(body.Resent) > 0), m.rejoins.keyFrameToPost(offersKeys), m.currentSideNews()
+	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(w.wall())), body: body, parcel: p, staleBefore: w.backlog.stored.StaleBefore}
+	offersKeys := w.sides.HasRival() || w.readers.anyRecipient(func(r *recipient) bool { return r.Service.AwaitsKeys })
+	body.Side, body.Keys, l.side = w.recovery.SideForLetter(len(body.Resent) > 0), w.rejoins.keyFrameToPost(offersKeys), w.sides.currentSideNews()
 	if !p.isOld && !p.isAhead {
-		body.Enclosures = m.sealEnclosures()
+		body.Enclosures = w.answers.sealEnclosures()
 	}
 	if !p.isOld && !p.isClosed && earlier == nil {
-		body.Dispatches, l.dispatched = m.dispatches.Seal(maxLetterBytes)
-		body.Ask, l.asked = m.requester.enclosureRequest()
+		body.Dispatches, l.dispatched = w.answers.dispatches.Seal(maxLetterBytes)
+		body.Ask, l.asked = w.requester.enclosureRequest()
 	}
 	l.Raw = wire.SealLetter(facts.Config().Key, body)
 	return l
@@ -122,91 +174,172 @@ func (m *Mailbox) Compose() *Letter {
 
 // Posted records that a relay has accepted a letter (store-and-forward message), and schedules the next one if
 // needed.
-func (m *Mailbox) Posted(l *Letter) {
-	facts, k, s := m.facts, &m.stored, &m.schedule
-	if len(k.Boxes) == 0 {
+func (w *Writer) Posted(l *Letter) {
+	facts := w.facts
+	if len(w.boxes.stored.Boxes) == 0 {
 		return
 	}
-	m.recordPosted(&letter{LetterBody: l.body, from: facts.Self(), isPartial: l.parcel.isAhead && l.parcel.repeats, expiry: m.wall() + letterTTL})
-	m.recordOwed(l.body)
-	if k.Order >= facts.State().Head.Index {
-		k.CouncilPosted = m.councilHash()
+	w.repeater.recordPosted(&letter{LetterBody: l.body, from: facts.Self(), isPartial: l.parcel.isAhead && l.parcel.repeats, expiry: w.wall() + letterTTL})
+	w.readers.recordOwed(l.body)
+	if w.backlog.stored.Order >= facts.State().Head.Index {
+		w.stored.CouncilPosted = w.councilHash()
 	}
-	k.recordRemovalPosted(l)
-	m.updateOwesLetter(l)
-	if !l.parcel.more && l.staleBefore == k.StaleBefore {
-		m.endRefill()
+	w.recordRemovalPosted(l)
+	w.updateOwesLetter(l)
+	if !l.parcel.more && l.staleBefore == w.backlog.stored.StaleBefore {
+		w.backlog.endRefill()
 	}
 	if l.asked != nil {
-		m.requester.recordPosted(l.asked)
+		w.requester.recordPosted(l.asked)
 	}
-	k.Last, k.Marked, k.ReadAt, k.changed = l.body.GetNumber(), markOf(&letter{LetterBody: l.body}, facts.Self()).Seq, m.wall(), true
-	k.LastRelease = wire.Release
-	s.due, s.postedAt, s.failures, s.receiptAt, s.lastHave, m.copyCheck.proofs = false, m.now(), 0, 0, wire.Marshal(l.body.GetHave()), nil
+	w.numbering.recordPosted(l.body.GetNumber(), markOf(&letter{LetterBody: l.body}, facts.Self()).Seq)
+	w.catchUp.markRead()
+	w.signals.recordPost()
+	w.copyCheck.clearForks()
+	w.receiptAt, w.lastHave = 0, wire.Marshal(l.body.GetHave())
 	if l.body.GetHave().GetHead().GetLine() == facts.State().Head.Line && l.parcel.to <= facts.State().Head.Index {
-		m.markCleared(l.parcel)
+		w.backlog.markCleared(l.parcel)
 	}
 	for _, raw := range l.body.GetEvents() {
 		if id := wire.GuessID(raw.GetBody()); id.Device == facts.Self() {
-			m.notifyMailed(id)
+			w.notifyMailed(id)
 		}
 	}
-	if s.urgent && l.parcel.more || m.stored.hasOpenRequests() {
-		s.scanAt, s.upTo = m.now(), allEvents
-	} else if s.urgent || s.scanAt == 0 {
-		s.scanAt, s.own = 0, min(s.own, k.Marked)
-		m.scheduleScanForNew()
+	if w.signals.urgent && l.parcel.more || w.obligations.hasOpenRequests() {
+		w.signals.scanAtOnce()
+	} else if w.signals.urgent || w.signals.scanAt == 0 {
+		w.own = min(w.own, w.numbering.Marked)
+		w.signals.cancelScan()
+		w.scheduleScanForNew()
 	}
-	k.RevokedPosted = l.body.GetRevoked()
-	k.ReadPosted, k.SidePosted = l.body.GetRead(), l.side
-	k.EarlyPosted = receipts.GetEarly(l.body.GetEarly())
-	k.LacksPosted = session.ReadLacks(l.body.GetLacks())
+	w.stored.RevokedPosted = l.body.GetRevoked()
+	w.stored.ReadPosted, w.stored.SidePosted = l.body.GetRead(), l.side
+	w.stored.EarlyPosted = receipts.GetEarly(l.body.GetEarly())
+	w.stored.LacksPosted = session.ReadLacks(l.body.GetLacks())
 	if f := l.body.GetKeys(); f != nil && !l.parcel.isOld {
-		m.rejoins.posted = demes.Sum(wire.Marshal(f))
+		w.rejoins.recordPosted(f)
 	}
-	m.dispatches.Posted(l.dispatched, timing.Wall(m.wall()+letterTTL))
-	m.council.Posted(l.body.GetCouncil())
-	m.proofs.Posted(l.body.GetProof())
-	m.recordWherePosted(l)
-	s.urgent, s.hasNewMessage = false, s.hasNewMessage && !bytes.Equal(s.lastHave, wire.Marshal(m.have()))
-	s.scheduleGapCheck(m.now())
-	m.publishStatus()
+	w.answers.dispatches.Posted(l.dispatched, timing.Wall(w.wall()+letterTTL))
+	w.council.Posted(l.body.GetCouncil())
+	w.proofs.Posted(l.body.GetProof())
+	w.recordWherePosted(l)
+	w.signals.clearUrgent()
+	w.hasNewMessage = w.hasNewMessage && !bytes.Equal(w.lastHave, wire.Marshal(w.have()))
+	w.signals.scheduleGapCheck()
+	w.phases.publishStatus()
 }
 
 // updateOwesLetter records whether the others need a further letter after one that was posted.
-func (m *Mailbox) updateOwesLetter(l *Letter) {
-	k := &m.stored
+func (w *Writer) updateOwesLetter(l *Letter) {
 	isOrderCut := l.body.GetOrder() != nil && l.parcel.to < l.parcel.signed.Index // it counts only with the rest
 	if isOrderCut && l.parcel.isOld {
-		k.Cut = cutOrder{l.Box, l.parcel.signed.Index}
+		w.backlog.recordCut(cutOrder{l.Box, l.parcel.signed.Index})
 	}
-	confirmsBox := !l.parcel.isOld && l.body.GetBox() == k.newest().Index
-	hasRevocations := bytes.Equal(l.body.GetRevoked(), m.revocations.hash)
-	hasAcceptances := len(l.body.GetAccepted()) >= len(m.joinBoxes.Accepted())
-	hasExclusions := hasRevocations && k.RemovalFrom == 0
+	confirmsBox := !l.parcel.isOld && l.body.GetBox() == w.boxes.newest().Index
+	hasRevocations := bytes.Equal(l.body.GetRevoked(), w.revocations.hash)
+	hasAcceptances := len(l.body.GetAccepted()) >= len(w.joinBoxes.Accepted())
+	hasExclusions := hasRevocations && w.stored.RemovalFrom == 0
 	saysAll := confirmsBox && hasExclusions && hasAcceptances
-	k.OwesLetter = isOrderCut || k.OwesLetter && !saysAll
+	switch {
+	case isOrderCut:
+		w.signals.oweLetter()
+	case saysAll:
+		w.signals.clearOwedLetter()
+	}
 }
 
 // Failed records that no relay accepted a letter (store-and-forward message), and schedules a retry with backoff.
 // If the chat has since moved to other relays, its contents go there instead, because the old relays may be gone
 // and would block all later letters.
-func (m *Mailbox) Failed(l *Letter) {
-	k, s := &m.stored, &m.schedule
-	s.due, s.urgent, s.postedAt, s.scanAt = false, false, m.now(), 0
-	s.failures++
-	if l.parcel.isOld && len(k.Boxes) > 0 && !slices.Equal(l.parcel.box.Relays, m.Relays()) {
-		if len(m.Relays()) == 0 {
-			k.Order, k.Settled = max(k.Order, l.parcel.to), max(k.Settled, l.parcel.to)
+func (w *Writer) Failed(l *Letter) {
+	w.signals.recordFailure()
+	if l.parcel.isOld && len(w.boxes.stored.Boxes) > 0 && !slices.Equal(l.parcel.box.Relays, w.boxes.Relays()) {
+		if len(w.boxes.Relays()) == 0 {
+			w.backlog.skipTo(l.parcel.to)
 		}
-		m.skipsOldBoxes, s.failures, k.changed = true, 0, true
-		m.stragglers.forget()
-		m.stragglers.markAll()
-		k.Unheard = k.RelaysAt // the others may not find the new relays
-		m.publishStatus()
+		w.backlog.setSkipsOldBoxes(true)
+		w.signals.resetBackoff()
+		w.signals.markChanged()
+		w.stragglers.forget()
+		w.stragglers.markAll()
+		w.boxes.markUnannounced(w.boxes.stored.RelaysAt) // the others may not find the new relays
+		w.phases.publishStatus()
 	}
-	s.scheduleScan(m.now(), 0, allEvents)
-	m.scheduleDispatches()
-	s.received, s.lastHave = true, nil
-	s.scheduleGapCheck(m.now())
+	w.signals.scheduleScan(0, allEvents)
+	w.answers.scheduleDispatches()
+	w.received, w.lastHave = true, nil
+	w.signals.scheduleGapCheck()
 }
+
+// have returns a summary of what this device holds, for posting to the relays: its log position, version vector
+// and proofs of member removals.
+func (w *Writer) have() *wire.Have {
+	facts := w.facts
+	var marks []demes.Mark
+	for _, d := range demes.SortedDevices(facts.State().Members) {
+		if seq, hash := facts.Pending().End(facts.State(), d); seq > 0 {
+			marks = append(marks, demes.Mark{Device: d, Seq: seq, Hash: hash})
+		}
+	}
+	var inThisLine session.Peer
+	inThisLine.RecordLine(facts.State().Head.Line)
+	return &wire.Have{
+		Head: wire.PutHead(facts.State().Head), Marks: wire.PutMarks(marks), Removals: w.roster.RemovalNotesFor(&inThisLine),
+		Version: &wire.Version{Release: wire.Release},
+	}
+}
+
+// gather collects the events and committed entries for the next post to the store-and-forward relays, up to about
+// maxLetterBytes. It selects what some member lacks and the relays do not hold. The committed log must be durable.
+func (w *Writer) gather() parcel {
+	w.backlog.storeProof()
+	p := w.backlog.fill(w.phases.nextRange(w.backlog.stored.cursor))
+	isLongRepetition := p.repeats && (p.more || p.size > smallBacklog)
+	hasAsk := len(w.obligations.Owed.Due(inventory.Enclosure)) > 0
+	yields := p.repeats && timing.Mono(w.now()) < w.repeater.yield.until
+	precedesAnswer := hasAsk && w.HasUnpostedNews()
+	if yields || isLongRepetition || precedesAnswer {
+		if news := w.gatherNews(); (yields || news.oldest != 0) && !news.isOld {
+			return news
+		}
+	}
+	return p
+}
+
+// gatherNews collects only what the relays have never held, so that it need not wait for a repetition or an answer.
+func (w *Writer) gatherNews() parcel {
+	posted := w.backlog.stored.Inventory.Order.Last()
+	p := w.phases.nextRange(cursor{max(w.backlog.stored.Order, posted), max(w.backlog.stored.Settled, posted)})
+	p.isAhead = true
+	p = w.backlog.fill(p)
+	p.more = true
+	return p
+}
+
+// PostedToSpares records that only a spare relay has accepted a letter. Call it instead of Posted.
+func (w *Writer) PostedToSpares(l *Letter) {
+	l.onSpares = true
+	w.Posted(l)
+}
+
+// recordWherePosted records whether a letter went to the spares. When the other relays work again, it schedules what
+// is not acknowledged for reposting, because not every member reads the spares.
+func (w *Writer) recordWherePosted(l *Letter) {
+	if w.boxes.stored.OnSpares == l.onSpares {
+		return
+	}
+	w.boxes.setOnSpares(l.onSpares)
+	w.out.Notify(session.Notice{Kind: session.NoticeMembers})
+	if !l.onSpares {
+		w.repeater.repostUnacknowledged()
+	}
+}
+
+// notifyMailed notifies the UI that a relay has stored an event, if the event is a message.
+func (w *Writer) notifyMailed(id demes.EventID) {
+	if e := w.findEvent(id.Device, id.Seq); e != nil && e.Kind == demes.KindMessage {
+		w.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+	}
+}
+
+func (w *Writer) reset() { w.stored = storedWriter{} }

@@ -226,12 +226,12 @@ func (n *PushNotes) Pusher() (found demes.DeviceID) {
 		if relay == "" || n.offers.IsReplaced(d) {
 			continue
 		}
-		if slices.Contains(n.mailbox.Relays(), relay) {
+		if slices.Contains(n.mailbox.Boxes().Relays(), relay) {
 			return d
 		}
 		isOldest := found.IsZero() || keepers[d].SinceIndex < keepers[found].SinceIndex
 		isSameServer := func(url string) bool { return wire.WithoutPass(url) == wire.WithoutPass(relay) }
-		if isOldest && slices.ContainsFunc(n.mailbox.Relays(), isSameServer) {
+		if isOldest && slices.ContainsFunc(n.mailbox.Boxes().Relays(), isSameServer) {
 			found = d
 		}
 	}

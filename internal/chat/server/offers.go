@@ -120,13 +120,13 @@ func (o *Offers) Review() {
 	for _, d := range demes.SortedDevices(o.all) {
 		one := o.all[d]
 		hasItsLog := o.peers.IsConnected(d) && o.peers.SettledBy(d) <= o.facts.State().Head.Index
-		if one.isDue && hasItsLog && o.mailbox.MaySetRelays() {
+		if one.isDue && hasItsLog && o.mailbox.Boxes().MaySetRelays() {
 			relays, spares := o.chosenRelays()
-			_ = o.mailbox.SetRelays(one.renew(relays), one.renew(spares)...) // the old pass works on, until the next start tries again
+			_ = o.mailbox.Boxes().SetRelays(one.renew(relays), one.renew(spares)...) // the old pass works on, until the next start tries again
 			one.isDue = false
 			o.all[d] = one
 		}
-		if !one.Answered && one.isAmong(o.mailbox.Relays()) && o.isAccepted(one) {
+		if !one.Answered && one.isAmong(o.mailbox.Boxes().Relays()) && o.isAccepted(one) {
 			one.Answered = true
 			o.put(d, one)
 		}
@@ -135,7 +135,7 @@ func (o *Offers) Review() {
 
 func (o *Offers) chosenRelays() (relays, spares []string) {
 	unsettled := o.contents.Views().Provisional().Unsettled
-	return o.mailbox.ProvisionalRelays(unsettled), o.mailbox.ProvisionalSpares(unsettled)
+	return o.mailbox.Boxes().ProvisionalRelays(unsettled), o.mailbox.Boxes().ProvisionalSpares(unsettled)
 }
 
 // isAt reports whether a URL is that of the offered mailbox, with any pass.
@@ -188,7 +188,7 @@ func (o *Offers) Question() *demes.ServerView {
 	for _, d := range o.ActiveKeepers() {
 		one, exists := o.all[d]
 		isUnanswered := exists && !one.Answered
-		if isUnanswered && o.mailbox.MaySetRelays() && !o.isAccepted(one) {
+		if isUnanswered && o.mailbox.Boxes().MaySetRelays() && !o.isAccepted(one) {
 			return o.View(d)
 		}
 	}
@@ -232,7 +232,7 @@ func (o *Offers) CheckAnswer(keeper demes.DeviceID) error {
 	if o.Relay(keeper) == "" {
 		return demes.Problem(demes.CodeBadInput, "This chat has no such server", "Start the server with: demes serve --web NAME")
 	}
-	return o.mailbox.CheckSetRelays()
+	return o.mailbox.Boxes().CheckSetRelays()
 }
 
 // Answer applies the user's decision. A yes makes the server the chat's only relay, and its browser app the chat's.
@@ -278,9 +278,9 @@ func (o *Offers) applyToRelays(one offer, use bool) error {
 	relays, spares := o.chosenRelays()
 	switch {
 	case !use:
-		return o.mailbox.SetRelays(slices.DeleteFunc(slices.Clone(relays), one.isAt), slices.DeleteFunc(slices.Clone(spares), one.isAt)...)
+		return o.mailbox.Boxes().SetRelays(slices.DeleteFunc(slices.Clone(relays), one.isAt), slices.DeleteFunc(slices.Clone(spares), one.isAt)...)
 	case one.isAmong(relays):
 		return nil
 	}
-	return o.mailbox.SetRelays([]string{one.Relay})
+	return o.mailbox.Boxes().SetRelays([]string{one.Relay})
 }
