@@ -14,7 +14,7 @@ import (
 //
 // Invariants:
 //   - Only requests are stored. Each answer is sealed anew from what may be revealed then.
-//   - A reader has at most one open request of each kind, and each restarts its service.
+//   - A reader has at most one open request of each kind. A new one restarts its service.
 //   - At most one part of a history is queued, and at most dailyParts a day go to public relays.
 type answers struct {
 	localLog

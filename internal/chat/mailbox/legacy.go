@@ -55,10 +55,11 @@ func (m *Mailbox) restoreLegacy(raw []byte) {
 	for d := range old.Untold {
 		m.stragglers.mark(d)
 	}
+	heldUntil := timing.Wall(m.repeater.stored.Reposted + letterTTL)
 	for name, d := range old.Dispatched {
 		_, topic, _ := strings.Cut(name, " ")
 		key := inventory.Key{Kind: inventory.Dispatch, Reader: d.To, Topic: topic}
-		m.obligations.Owed.Put(inventory.Obligation{Key: key, Version: dispatch.VersionOf(d.Version), Detail: d.Key[:], HeldUntil: timing.Wall(m.repeater.stored.Reposted + letterTTL), Ends: d.Until})
+		m.obligations.Owed.Put(inventory.Obligation{Key: key, Version: dispatch.VersionOf(d.Version), Detail: d.Key[:], HeldUntil: heldUntil, Ends: d.Until})
 	}
 	restore := func(o inventory.Obligation, isHeld bool, until timing.Wall) {
 		o.Ends = timing.Wall(m.wall() + serviceTimeout)

@@ -87,7 +87,7 @@ type situation struct {
 	offSince    int64
 	hasBacklog  bool // entries up to the newest box are not posted
 	hasRequests bool
-	drainsUntil int64 // see storedState
+	drainsUntil int64 // see storedBoxes
 	hasLead     bool  // a member has named a later box with relays
 }
 

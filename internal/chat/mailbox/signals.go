@@ -9,7 +9,8 @@ import (
 // one that is needed. Times are Mono ms; 0 means never.
 //
 // Invariants:
-//   - A signal stays raised until Save or the Writer has acted on it, so raising it twice is harmless.
+//   - Raising a signal twice is the same as raising it once.
+//   - OwesLetter ends only with a posted letter, and changed only with Save.
 //   - scheduleScan and scheduleGapCheck only move their timers earlier.
 //   - scheduleScan never undercuts the backoff since postedAt.
 type signals struct {

@@ -47,7 +47,7 @@ type Letter struct {
 //
 // Invariants:
 //   - A letter is composed only while the boxes are read to their end, and the log is durable.
-//   - Its content counts as posted only once a relay has accepted it: Posted alone updates the fields named so.
+//   - Its content counts as posted only once a relay has accepted it: only Posted updates ReadPosted and its like.
 type Writer struct {
 	localLog
 	roster *session.Roster
