@@ -102,16 +102,22 @@ func (l *Links) SetForeign(now demes.Now, d demes.DeviceID, release demes.Releas
 // showVersion fills in the fields of view that describe whether device d runs an older, newer or incompatible
 // release.
 func (l *Links) showVersion(view *demes.MemberView, d demes.DeviceID) {
+	view.Release, view.Incompatible = l.releaseOf(d)
+	view.Online = view.Online && !view.Incompatible
+	view.Asleep = view.Asleep && view.Online
+}
+
+// releaseOf returns whether a device's release is older or newer than this one's, and whether the two cannot work together.
+func (l *Links) releaseOf(d demes.DeviceID) (release demes.Release, isIncompatible bool) {
 	v, known := l.peers.VersionOf(d)
 	switch foreign := l.peers.Foreign(d); {
 	case foreign != "":
-		view.Release, view.Incompatible = foreign, true
+		return foreign, true
 	case !known:
 	case v.Release > wire.Release || max(v.Rules, v.Needs) > l.facts.Config().Rules:
-		view.Release, view.Incompatible = demes.ReleaseNewer, l.peers.IsIncompatible(d)
+		return demes.ReleaseNewer, l.peers.IsIncompatible(d)
 	case v.Release < wire.Release || v.Rules < l.facts.Config().Rules:
-		view.Release, view.Incompatible = demes.ReleaseOlder, l.peers.IsIncompatible(d)
+		return demes.ReleaseOlder, l.peers.IsIncompatible(d)
 	}
-	view.Online = view.Online && !view.Incompatible
-	view.Asleep = view.Asleep && view.Online
+	return "", false
 }

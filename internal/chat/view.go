@@ -15,22 +15,16 @@ import (
 func (c *Chat) View() demes.ChatView {
 	f, shown := c.facts.State(), c.contents.Views().Provisional()
 	v := demes.ChatView{
-		ID: c.facts.ChatID().String(), Title: cmp.Or(shown.Title, foundingTitle(c)), Phase: c.facts.Phase(), Mode: c.facts.Mode(), Term: f.Term, Generation: f.Head.Line,
+		ID: c.facts.ChatID().String(), Title: cmp.Or(shown.Title, foundingTitle(c)), Phase: c.shownPhase(), Mode: c.facts.Mode(), Term: f.Term, Generation: f.Head.Line,
 		Position: f.Position, Epoch: f.Epoch, Me: c.shownSelf().String(), Founder: f.Founder.String(),
 		Head:    demes.HeadView{Generation: f.Head.Line, Index: f.Head.Index, Hash: f.Head.Hash.String()},
-		Problem: c.facts.FatalError(), Members: memberViews(c), Latency: c.hosting.LatencyView(), Succession: []demes.RankView{},
+		Problem: c.problem(), Members: memberViews(c), Latency: c.hosting.LatencyView(), Succession: []demes.RankView{},
 		Suite: f.Suite.String(), PostQuantum: f.Suite == mls.XWing, Keys: keysView(c),
 	}
 	showSettings(c, &v.Settings, f)
 	v.Untitled = v.Title == ""
 	if v.Untitled {
 		v.Title = titleFromMembers(c)
-	}
-	if v.Phase == demes.PhaseLeft && c.roster.WasRemoved(c.roster.PersonOf(c.facts.Self())) {
-		v.Phase = demes.PhaseRemoved // a void commit has silenced it, or it has left on its own; see watchRemovals
-	}
-	if c.roster.IsRevoked(c.facts.Self()) {
-		v.Problem = session.RevokedProblem().View()
 	}
 	if !c.facts.Gone() && !c.facts.IsOutdated() {
 		v.Apart = c.recovery.Apart()
@@ -51,13 +45,6 @@ func (c *Chat) View() demes.ChatView {
 	showPending(c, &v, shown)
 	v.History, v.Cleared = c.history.Progress(), c.contents.ClearedPosition()
 	host, known := c.hosts.CurrentHost()
-	if v.Problem == nil {
-		v.Problem = c.removalWatch.lingerProblem()
-	}
-	lacksHost := !known && !c.facts.Gone()
-	if v.Problem == nil && lacksHost && c.peers.PeopleAhead() > 0 { // one person's report only warns, and does not stop the chat
-		v.Problem = session.UpdateProblem().View()
-	}
 	if known && !c.facts.Gone() {
 		v.Host = c.roster.PeerView(host)
 	}
@@ -88,6 +75,29 @@ func (c *Chat) View() demes.ChatView {
 		v.CatchingUp = &demes.Progress{Done: f.Head.Index, Total: ahead}
 	}
 	return v
+}
+
+// shownPhase tells a removal from a leave.
+func (c *Chat) shownPhase() demes.Phase {
+	if c.facts.Phase() == demes.PhaseLeft && c.roster.WasRemoved(c.roster.PersonOf(c.facts.Self())) {
+		return demes.PhaseRemoved // a void commit has silenced it, or it has left on its own; see watchRemovals
+	}
+	return c.facts.Phase()
+}
+
+// problem returns what keeps the chat from working, or nil.
+func (c *Chat) problem() *demes.ProblemView {
+	if c.roster.IsRevoked(c.facts.Self()) {
+		return session.RevokedProblem().View()
+	}
+	if why := cmp.Or(c.facts.FatalError(), c.removalWatch.lingerProblem()); why != nil {
+		return why
+	}
+	_, hasHost := c.hosts.CurrentHost()
+	if !hasHost && !c.facts.Gone() && c.peers.PeopleAhead() > 0 { // one person's report only warns, and does not stop the chat
+		return session.UpdateProblem().View()
+	}
+	return nil
 }
 
 // missingVoters returns the devices without which the chat could continue, and whether a change has waited for them

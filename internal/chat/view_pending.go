@@ -108,13 +108,21 @@ func addedBy(e *demes.Event, epoch uint64) (bodies []*wire.JoinBody) {
 
 // removedPeople returns the people who are still members although this device knows of their removal.
 func removedPeople(c *Chat) (people []demes.PersonView) {
+	for _, d := range removedMembers(c) {
+		people = appendPerson(people, c.facts.State().Members[d].Account, c.roster.Name(d))
+	}
+	return people
+}
+
+// removedMembers returns the members that an unfinished removal of a person names.
+func removedMembers(c *Chat) (named []demes.DeviceID) {
 	for _, r := range slices.Concat(c.roster.Excluded().GetRemovals(), c.roster.PendingRemovals()) {
 		m := c.facts.State().Members[wire.Device(r.GetDevice())]
 		if r.GetPerson() && m != nil && m.SinceIndex == r.GetSinceIndex() {
-			people = appendPerson(people, m.Account, c.roster.Name(m.Device))
+			named = append(named, m.Device)
 		}
 	}
-	return people
+	return named
 }
 
 // appendPerson appends a person to a list, unless the list has that account.

@@ -20,7 +20,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/nodecmd"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/servers"
 )
 
 const (
@@ -104,7 +104,7 @@ func (p *program) serve(ctx context.Context, flags runFlags, web webFlags, keepe
 	if target, err = p.ReadLink(ctx, target); err != nil {
 		return err
 	}
-	cfg.IfNew = node.Role{Name: "server", Keeper: keeper}
+	cfg.IfNew = servers.Role{Name: "server", Keeper: keeper}
 	if err := web.apply(&cfg); err != nil {
 		return err
 	}

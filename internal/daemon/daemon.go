@@ -21,7 +21,8 @@ import (
 	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/inspect/otlp"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
-	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/runner"
+	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/platform/datadir"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/push"
@@ -49,9 +50,9 @@ type Config struct {
 	Name      string // the user's; empty: it stays
 	OpenLobby bool
 	Keeper    bool
-	IfNew     node.Role  // what a profile without an account becomes
-	Join      Target     // zero: nothing to join
-	Enrol     *Enrolment // nil: a new profile gets an account of its own
+	IfNew     servers.Role // what a profile without an account becomes
+	Join      Target       // zero: nothing to join
+	Enrol     *Enrolment   // nil: a new profile gets an account of its own
 	Version   string
 
 	DeviceName string // of a new profile; empty: the computer's
@@ -90,7 +91,7 @@ type Config struct {
 	Log     *slog.Logger
 
 	reserve *reserve.Reserve // set by Run; nil: there is none
-	export  node.Exporter    // set by Run; nil: nothing is exported
+	export  runner.Exporter  // set by Run; nil: nothing is exported
 }
 
 // keyLog is KeyLog as the transport takes it.

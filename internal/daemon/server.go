@@ -6,7 +6,7 @@ import (
 	"errors"
 	"path/filepath"
 
-	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/p2p/pipe"
 	"github.com/demes-chat/demes/internal/server"
 )
@@ -38,7 +38,7 @@ func warnOfStoppedServer(cfg Config) {
 }
 
 // forNode returns the server as the node takes it.
-func (w webServer) forNode() node.Server {
+func (w webServer) forNode() servers.Web {
 	if w.server == nil {
 		return nil
 	}

@@ -4,219 +4,96 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/profile"
+	"github.com/demes-chat/demes/internal/node/servers"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
-// MaxChats is the maximum number of chats in a profile.
-const MaxChats = profile.MaxChats
+// lowDiskSpace is the free space, in bytes, below which a chat is cleared before it is deleted. Clearing works in
+// small steps and frees the files; deleting needs space for all of the chat's text at once.
+const lowDiskSpace = 64 << 20
 
-// chats is the set of a profile's chats, each with its runner (event loop).
-type chats struct {
-	entering slowLock   // serializes entering and deleting chats
-	notesMu  sync.Mutex // serializes finding or creating the notes-to-self chat
-	*services
-
-	mu         sync.RWMutex
-	all        map[demes.ChatID]*runner
-	order      []demes.ChatID                 // oldest first
-	held       map[demes.ChatID]chan struct{} // chats whose operations are blocked; see hold
-	remnants   map[demes.ChatID]bool          // deleted chats; if one has a runner, that belongs to a later membership
-	starter    starter
-	closing    bool // API requests are rejected
-	loadFailed bool // a chat could not be loaded at startup, so its files are unknown
-}
-
-// openChats loads every stored chat and creates its runner (event loop). A chat that cannot be opened is listed
-// with its error; the others still run.
-func (cs *chats) openChats(isGradual bool) error {
-	ids, err := cs.store.Chats()
-	if err != nil {
+// DeleteChat leaves a chat and deletes it from this device. The messages and files are erased by the time
+// DeleteChat returns. The rest of the chat's state is purged once the other members have learned that this device
+// left (spec/members.md#deleting-a-chat).
+func (n *Node) DeleteChat(ctx context.Context, id demes.ChatID) error {
+	if space, err := n.Storage(ctx); err == nil && space.Free < lowDiskSpace {
+		_ = n.ClearHistory(ctx, id) // if this fails, so does what follows, or it was not needed
+	}
+	returning := n.joins.CancelReturn(id)
+	if n.chats.Runner(id) != nil { // before the lock, for which a join may wait
+		n.joins.Forget(id)
+	}
+	if err := n.chats.Delete(ctx, id, returning); err != nil {
 		return err
 	}
-	for _, id := range ids {
-		saved, err := cs.store.Load(id)
-		if err != nil {
-			cs.loadFailed = true
-			cs.add(brokenRunner(cs.services, id, err))
-			continue
-		}
-		if len(saved.Values) == 0 { // an interrupted restore left only the id
-			continue
-		}
-		if chat.IsRemnant(saved) || chat.IsDeleted(saved) {
-			cs.deleteProfileData(id) // the process may have exited before this cleanup
-		}
-		if chat.IsRemnant(saved) {
-			cs.setRemnant(id)
-			continue
-		}
-		r := storedRunner(cs.services, saved, isGradual)
-		if chat.IsDeleted(saved) {
-			r.feed.Hide()
-		}
-		cs.add(r)
-	}
-	return nil
-}
-
-// close makes all further API requests to the chats fail. It returns false if it was called before.
-func (cs *chats) close() bool {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	first := !cs.closing
-	cs.closing = true
-	return first
-}
-
-func (cs *chats) add(r *runner) {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	if cs.all[r.id] == nil {
-		cs.order = append(cs.order, r.id)
-	}
-	cs.all[r.id] = r
-}
-
-func (cs *chats) remove(r *runner) {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	if cs.all[r.id] == r {
-		delete(cs.all, r.id)
-		cs.order = slices.DeleteFunc(cs.order, func(id demes.ChatID) bool { return id == r.id })
-	}
-}
-
-// runner returns a chat's runner (event loop), or nil if there is none. During a gradual start, it blocks until
-// that chat runs.
-func (cs *chats) runner(id demes.ChatID) *runner {
-	r := cs.lookup(id)
-	cs.startEarly(r)
-	return r
-}
-
-// lookup is like runner, but never blocks: the chat may not run yet.
-func (cs *chats) lookup(id demes.ChatID) *runner {
-	cs.mu.RLock()
-	defer cs.mu.RUnlock()
-	return cs.all[id]
-}
-
-// find returns a chat's runner (event loop), and blocks while the runner is being replaced. It returns a
-// user-facing error if the chat is unknown or deleted, or the node is closing. To submit an operation, use
-// withRunner.
-func (cs *chats) find(id demes.ChatID) (*runner, error) {
-	cs.startEarly(cs.lookup(id))
-	cs.mu.RLock()
-	defer cs.mu.RUnlock()
-	for over := cs.held[id]; over != nil; over = cs.held[id] {
-		cs.mu.RUnlock()
-		<-over
-		cs.mu.RLock()
-	}
-	if cs.closing {
-		return nil, demes.ShuttingDown()
-	}
-	if r := cs.all[id]; r != nil && !r.feed.Hidden() {
-		return r, nil
-	}
-	if returning, err := cs.returns.Has(id); err != nil {
-		return nil, err
-	} else if returning {
-		return nil, demes.Problem(demes.CodeUnknownChat, "This chat is still coming back", "See whom it waits for with: demes chats.")
-	}
-	return nil, demes.Problem(demes.CodeUnknownChat, "There is no such chat", "See the chats of this profile with: demes chats.")
-}
-
-// runners returns the runner (event loop) of each chat that is not deleted, oldest first.
-func (cs *chats) runners() []*runner { return withoutDeleted(cs.allRunners()) }
-
-func withoutDeleted(all []*runner) []*runner {
-	return slices.DeleteFunc(all, func(r *runner) bool { return r.feed.Hidden() })
-}
-
-// allRunners returns every chat's runner (event loop), oldest first. It includes deleted chats, which keep running
-// until their members have learned that this device left. During a gradual start, it blocks until all run.
-func (cs *chats) allRunners() []*runner {
-	cs.awaitAll()
-	return cs.listed()
-}
-
-// listed is like allRunners, but never blocks: some chats may not run yet. A chat's goroutine may call it.
-func (cs *chats) listed() []*runner {
-	cs.mu.RLock()
-	defer cs.mu.RUnlock()
-	out := make([]*runner, 0, len(cs.order))
-	for _, id := range cs.order {
-		out = append(out, cs.all[id])
-	}
-	return out
-}
-
-// checkCanAdd returns a user-facing error if this profile cannot create or join another chat.
-func (cs *chats) checkCanAdd() error {
-	cs.mu.RLock()
-	defer cs.mu.RUnlock()
-	switch {
-	case cs.closing:
-		return demes.ShuttingDown()
-	case cs.restoring.Load():
-		return errRestoring
-	case cs.isRevoked():
-		return session.RevokedProblem()
-	case len(cs.all) >= MaxChats:
-		return demes.Problem(demes.CodeTooMany, "This profile has too many chats", "Start another profile with --profile NAME.")
-	case cs.keeper && cs.server == nil && len(cs.all) >= maxKeeperChats:
-		return demes.Problem(demes.CodeTooMany, "This server has too many chats", "Start another server with --profile NAME.")
-	}
-	return nil
-}
-
-// startNew starts the event loop of a new chat, and waits until the chat is persisted. If that fails, nothing of
-// the chat remains.
-func (cs *chats) startNew(ctx context.Context, c *chat.Chat) (*runner, error) {
-	r := newRunner(cs.services, c.Facts().ChatID(), c)
-	defer cs.hold(r.id)()
-	if err := cs.launch(ctx, r); err != nil {
-		cs.remove(r)
-		return nil, err
-	}
-	return r, nil
-}
-
-// launch registers a chat, starts its event loop, and waits until the chat is persisted. If that fails, it stops
-// the loop.
-func (cs *chats) launch(ctx context.Context, r *runner) error {
-	cs.add(r)
-	r.start()
-	err := r.mutate(ctx, func(*chat.Chat, demes.Now) error { return nil })
-	if err != nil {
-		r.halt()
-		var known *demes.Error
-		if errors.As(errors.Unwrap(err), &known) {
-			err = known // drop the hint that the change is queued: this chat is discarded
-		}
-	}
+	err := errors.Join(n.offers.Forget(id), n.ForgetImports(id))
+	n.chats.EraseNow()
 	return err
 }
 
-// halt stops the chat's goroutine, waits for it to exit, and releases the chat's connections.
-func (r *runner) halt() {
-	r.stop()
-	<-r.done
-	r.quitCall()
-	r.contacts.links.Close()
+// deleteProfileData deletes what the profile stores about a deleted chat.
+func (n *Node) deleteProfileData(id demes.ChatID) {
+	if err := n.consent.Forget(id); err != nil {
+		n.log.Warn("who added the user to a deleted chat is stored until the next start", "chat", id.Short(), "err", err)
+	}
+	if err := n.serverRequests.Forget(id); err != nil {
+		n.log.Warn("a deleted chat's request to a server is still stored", "chat", id.Short(), "err", err)
+	}
+	if err := n.mail.Forget(id); err != nil {
+		n.log.Warn("which files of a deleted chat were mailed is still stored", "chat", id.Short(), "err", err)
+	}
+	if err := n.ForgetImports(id); err != nil {
+		n.log.Warn("the imports of a deleted chat are still stored", "chat", id.Short(), "err", err)
+	}
 }
 
-// publishMembers refreshes a chat and its member list in the UI. Call it after a change outside the chat's own
-// state, such as blocking a member.
-func (cs *chats) publishMembers(ctx context.Context, id demes.ChatID) {
-	_, _ = readChat(ctx, cs, id, func(r *runner, c *chat.Chat) (bool, error) { // fails only if the chat has ended
-		r.feed.ShowMembers(c)
-		return true, nil
-	})
+// LeaveChat removes the user from a chat, with all their devices. If this device is still rejoining the chat, it
+// cancels the rejoin.
+func (n *Node) LeaveChat(ctx context.Context, id demes.ChatID) error {
+	if returning, _ := n.returns.Has(id); returning { // a stored rejoin would resume at the next start
+		if err := n.returns.Remove(id.String()); err != nil {
+			return err
+		}
+	}
+	if n.joins.CancelReturn(id) && n.chats.Runner(id) == nil {
+		return nil
+	}
+	return n.chats.Mutate(ctx, id, (*chat.Chat).Leave)
 }
+
+// Join starts joining a chat, and returns an id for tracking the attempt. It uses the invite link if one is given.
+// Otherwise it asks the node at the given address for admission.
+func (n *Node) Join(ctx context.Context, link, address, name string) (string, error) {
+	join, err := n.joins.Join(ctx, link, address, name)
+	if err != nil {
+		return "", err
+	}
+	// If somebody has already added the user to the chat, using the link counts as agreeing to be in it.
+	read, err := wire.GetLink(link)
+	if id := demes.ChatID(wire.HashOf(read.GetChat())); err == nil && n.consent.IsRequest(id) {
+		if err := n.consent.Accept(id); err != nil {
+			n.log.Warn("a chat stays a request", "chat", id.Short(), "err", err)
+		}
+		n.chats.RefreshAll(ctx)
+	}
+	return join, nil
+}
+
+// Returns lists the chats that this device is waiting to rejoin, for example after an account import. It omits
+// chats restored from a backup, since they already appear in the chat list.
+func (n *Node) Returns(ctx context.Context) []demes.JoinView {
+	isRestored := map[string]bool{}
+	for _, r := range n.chats.All() {
+		isRestored[r.ID.String()] = r.Summary().IsRestored
+	}
+	return slices.DeleteFunc(n.joins.Returns(ctx), func(join demes.JoinView) bool { return isRestored[join.Chat] })
+}
+
+// ServerRequests returns the component that adds servers to this member's chats.
+func (n *Node) ServerRequests() *servers.Requests { return n.serverRequests }
+
+// IsKeeper reports whether this node stores its chats without their keys.
+func (n *Node) IsKeeper() bool { return n.keeper }

@@ -111,18 +111,30 @@ func (e *Enrolment) pause(ctx context.Context) error {
 // nopHandler is the handler of a device without an account: it ignores everything.
 type nopHandler struct{}
 
-func (nopHandler) Connected(demes.DeviceID, []string)              {}
-func (nopHandler) Found(demes.DeviceID, []string)                  {}
-func (nopHandler) Disconnected(demes.DeviceID)                     {}
-func (nopHandler) Reached(demes.DeviceID)                          {}
-func (nopHandler) Foreign(demes.DeviceID, demes.Release)           {}
-func (nopHandler) Unreachable(demes.DeviceID)                      {}
-func (nopHandler) Frame(demes.DeviceID, []byte)                    {}
-func (nopHandler) Beat(demes.DeviceID, uint32, []*wire.Hosting)    {}
-func (nopHandler) Delay(demes.DeviceID, float64, bool, bool)       {}
-func (nopHandler) Packet(demes.DeviceID, []byte)                   {}
-func (nopHandler) Files(_ demes.DeviceID, s wire.Stream)           { _ = s.Close() }
+func (nopHandler) Connected(demes.DeviceID, []string) {}
+
+func (nopHandler) Found(demes.DeviceID, []string) {}
+
+func (nopHandler) Disconnected(demes.DeviceID) {}
+
+func (nopHandler) Reached(demes.DeviceID) {}
+
+func (nopHandler) Foreign(demes.DeviceID, demes.Release) {}
+
+func (nopHandler) Unreachable(demes.DeviceID) {}
+
+func (nopHandler) Frame(demes.DeviceID, []byte) {}
+
+func (nopHandler) Beat(demes.DeviceID, uint32, []*wire.Hosting) {}
+
+func (nopHandler) Delay(demes.DeviceID, float64, bool, bool) {}
+
+func (nopHandler) Packet(demes.DeviceID, []byte) {}
+
+func (nopHandler) Files(_ demes.DeviceID, s wire.Stream) { _ = s.Close() }
+
 func (nopHandler) AwaitDial(context.Context, demes.DeviceID) error { return nil }
+
 func (nopHandler) HandleJoin(context.Context, demes.DeviceID, string, []byte) []byte {
-	return refusal(demes.CodeRefused)
+	return join.Refusal(demes.CodeRefused)
 }

@@ -5,12 +5,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/node/ops"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // SendUnchecked sends any content, as a device does that has not heard of a rule, or ignores it.
 func (n *Node) SendUnchecked(id demes.ChatID, content *wire.MessageContent) (sent demes.EventID, err error) {
-	err = n.mutateAsMember(context.Background(), id, func(c *chat.Chat, now demes.Now) (err error) {
+	err = n.chats.MutateAsMember(context.Background(), id, func(c *chat.Chat, now demes.Now) (err error) {
 		kind := demes.KindMessage
 		if content.GetAmend() != nil {
 			kind = demes.KindAmend
@@ -27,7 +28,7 @@ func (n *Node) OwnCert() *wire.DeviceCert { return n.me.Cert }
 
 // CountBackup returns how many messages a backup of a chat would have, and how many replaced texts it would list.
 func (n *Node) CountBackup(id demes.ChatID) (messages, outdated int, _ error) {
-	messages, err := submitToRunner(context.Background(), n.runner(id), nil, func(c *chat.Chat) (int, error) {
+	messages, err := n.chats.Runner(id).Query(context.Background(), nil, func(c *chat.Chat) (int, error) {
 		saved, err := n.store.Load(id)
 		if err != nil {
 			return 0, err
@@ -49,5 +50,12 @@ func (n *Node) CountBackup(id demes.ChatID) (messages, outdated int, _ error) {
 
 // FoundNotesLobby does the first step of Notes, as if the process were killed after it.
 func (n *Node) FoundNotesLobby(ctx context.Context) (demes.ChatView, error) {
-	return n.chats.found(ctx, demes.NotesTitle, chat.NotesNonce(randomNonce(), n.me.Account))
+	c, err := n.Create(demes.NotesTitle, chat.NotesNonce(ops.RandomNonce(), n.me.Account))
+	if err == nil {
+		_, err = n.chats.StartNew(ctx, c)
+	}
+	if err != nil {
+		return demes.ChatView{}, err
+	}
+	return n.Chat(ctx, c.Facts().ChatID())
 }

@@ -1,11 +1,17 @@
 package node
 
 import (
-	"math"
-
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
+	"github.com/demes-chat/demes/internal/feature/miniapp/realtime"
 	"github.com/demes-chat/demes/internal/feature/multihop"
+	"github.com/demes-chat/demes/internal/node/account"
+	"github.com/demes-chat/demes/internal/node/admission"
+	"github.com/demes-chat/demes/internal/node/links"
+	"github.com/demes-chat/demes/internal/node/ops"
+	"github.com/demes-chat/demes/internal/node/rounds"
+	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -13,9 +19,9 @@ import (
 // dispatched, mailedAs and notMailed is set.
 type route struct {
 	// linked handles the frame when it arrives over a link. If it is nil, the chat does (chat/frames.go).
-	linked func(r *runner, now demes.Now, from demes.DeviceID, f *wire.Frame) error
+	linked func(p *router, c *chat.Chat, now demes.Now, from demes.DeviceID, f *wire.Frame)
 	// dispatched handles the frame when it arrives in a letter, encrypted to this device.
-	dispatched func(r *runner, from demes.DeviceID, f *wire.Frame) error
+	dispatched func(p *router, c *chat.Chat, from demes.DeviceID, f *wire.Frame)
 
 	mailedAs  string // the protobuf field that carries the same news by mail
 	notMailed string // why mail does without it
@@ -73,50 +79,36 @@ var routes = map[string]route{
 	"Frame.server":      {notMailed: "a keeper writes no letters; an admin puts its offer into the log"},
 	"Frame.knock":       {notMailed: "a knocker waits on a link to the member who can admit it"},
 	"Frame.typing":      {notMailed: onlyNow},
-	"Frame.realtime": {notMailed: onlyNow, linked: func(r *runner, _ demes.Now, from demes.DeviceID, f *wire.Frame) error {
-		miniapp.HandleRealtime(&r.realtime, r.chat, from, f.GetRealtime())
-		return nil
+	"Frame.realtime": {notMailed: onlyNow, linked: func(p *router, c *chat.Chat, _ demes.Now, from demes.DeviceID, f *wire.Frame) {
+		miniapp.HandleRealtime(p.realtime, c, from, f.GetRealtime())
 	}},
-	"Frame.hint": {notMailed: onlyNow, linked: func(r *runner, now demes.Now, from demes.DeviceID, f *wire.Frame) error {
-		r.hints.Handle(r.chat, now, from, f.GetHint(), multihop.Node{Send: r.sendLossy, Want: r.links.Want, Typing: r.feed.ShowTyping, Realtime: &r.realtime})
-		return nil
+	"Frame.hint": {notMailed: onlyNow, linked: func(p *router, c *chat.Chat, now demes.Now, from demes.DeviceID, f *wire.Frame) {
+		p.hints.Handle(c, now, from, f.GetHint(), multihop.Node{Send: p.network.sendLossy, Want: p.links.Want, Typing: p.r.Feed.ShowTyping, Realtime: p.realtime})
 	}},
-	"Frame.call": {notMailed: onlyNow, linked: func(r *runner, now demes.Now, from demes.DeviceID, f *wire.Frame) error {
-		r.calls.HandlePresence(r.id, r.callRoom, from, f.GetCall())
-		r.chat.At(now).Pushes().Ring(from, f.GetCall(), r.chat.Peers().IsConnected)
-		return nil
+	"Frame.call": {notMailed: onlyNow, linked: func(p *router, c *chat.Chat, now demes.Now, from demes.DeviceID, f *wire.Frame) {
+		p.calls.HandleCallPresence(p.r, c, now, from, f.GetCall())
 	}},
 
 	// For one device.
-	"Frame.offer": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-		offer := mailedOffer{link: f.GetOffer()}
-		if roster := r.chat.Roster(); roster.HasLeftFreely(from) && !r.consent.IsRequest(r.id) {
-			offer.leaver = roster.PersonOf(from)
+	"Frame.offer": {dispatched: func(p *router, c *chat.Chat, from demes.DeviceID, f *wire.Frame) {
+		p.invitee.QueueOffer(c, from, f.GetOffer())
+	}},
+	"Frame.prepared": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
+		p.preparer.QueueList(from, f.GetPrepared())
+	}},
+	"Frame.prepared_join": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
+		p.preparer.QueueAnswer(from, f.GetPreparedJoin())
+	}},
+	"Frame.place": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
+		p.vacancies.QueueVacancy(from, f.GetPlace())
+	}},
+	"Frame.account_sync": {dispatched: func(p *router, c *chat.Chat, from demes.DeviceID, f *wire.Frame) {
+		if c.Roster().IsMine(from) {
+			p.document.QueueSync(from, f.GetAccountSync())
 		}
-		r.mailedOffers.add(from, offer, MaxBrought)
-		return nil
 	}},
-	"Frame.prepared": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-		r.mailedLists.add(from, f.GetPrepared(), MaxBrought)
-		return nil
-	}},
-	"Frame.prepared_join": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-		r.mailedAnswers.add(from, f.GetPreparedJoin(), MaxBrought)
-		return nil
-	}},
-	"Frame.place": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-		r.mailedPlaces.add(from, f.GetPlace(), MaxBrought)
-		return nil
-	}},
-	"Frame.account_sync": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-		if r.chat.Roster().IsMine(from) {
-			r.mailedSyncs.add(from, f.GetAccountSync(), math.MaxInt) // any may be the newest
-		}
-		return nil
-	}},
-	"Frame.ways": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
-		r.signal(from, f.GetWays())
-		return nil
+	"Frame.ways": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
+		p.signal(from, f.GetWays())
 	}},
 
 	"JoinAsk.request":     {mailedAs: "LetterBody.join"},
@@ -144,29 +136,44 @@ func routeOf(f *wire.Frame) route {
 	return routes["Frame."+string(kind.Name())]
 }
 
-// handleLinked handles a frame that has arrived over a link.
-func (r *runner) handleLinked(now demes.Now, f peerFrame) error {
-	if handle := routeOf(f.frame).linked; handle != nil {
-		return handle(r, now, f.from, f.frame)
-	}
-	return r.step(now, f)
+// router is the part that passes a chat's frames to the components that handle them in its place.
+type router struct {
+	runner.NoPart
+	r        *runner.Runner
+	network  *network
+	links    *links.Table
+	rounds   *rounds.Rounds
+	realtime *realtime.Channels
+
+	calls     *ops.CallOps
+	invitee   *admission.Invitee
+	preparer  *admission.Preparer
+	vacancies *account.Vacancies
+	document  *account.Document
+
+	hints        multihop.Hints
+	awaitedRound uint64 // which handles the frames that were mailed to this chat
 }
 
-// handleMailed handles the frames that arrived through the chat's mailbox, and reports whether there were any.
-func (r *runner) handleMailed() bool {
-	received := r.chat.Mailbox().Dispatches().DrainReceived()
+func (p *router) Receive(c *chat.Chat, now demes.Now, from demes.DeviceID, f *wire.Frame) (isTaken bool) {
+	handle := routeOf(f).linked
+	if handle != nil {
+		handle(p, c, now, from, f)
+	}
+	return handle != nil
+}
+
+// Continue handles the frames that have arrived through the chat's mailbox.
+func (p *router) Continue(c *chat.Chat) (again bool) {
+	received := c.Mailbox().Dispatches().DrainReceived()
 	for _, one := range received {
-		handle := routeOf(one.Frame).dispatched
-		if handle == nil {
-			continue
-		}
-		if err := handle(r, one.From, one.Frame); err != nil {
-			r.log.Debug("a mailed frame was refused", "chat", r.id.Short(), "from", one.From.Short(), "err", err)
+		if handle := routeOf(one.Frame).dispatched; handle != nil {
+			handle(p, c, one.From, one.Frame)
 		}
 	}
 	if len(received) > 0 {
-		r.awaitedRound = r.rounds.request()
+		p.awaitedRound = p.rounds.Request()
 	}
-	r.chat.Mailbox().Dispatches().SetHeld(!r.rounds.isOver(r.awaitedRound))
+	c.Mailbox().Dispatches().SetHeld(!p.rounds.IsOver(p.awaitedRound))
 	return len(received) > 0
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/node/runner"
 )
 
 // gradualScene is Bo in four chats with Ada. He restarts gradually, and gets no further than one chat after the first
@@ -35,7 +35,7 @@ func newGradualScene(t *testing.T) *gradualScene {
 func (s *gradualScene) restart(t *testing.T, first demes.ChatID) {
 	open := make(chan struct{})
 	s.resume = func() { close(open) }
-	s.bo.Config.Gradual = &node.Gradual{First: first, Yield: func() {
+	s.bo.Config.Gradual = &runner.Gradual{First: first, Yield: func() {
 		select {
 		case <-open:
 		case <-t.Context().Done():

@@ -24,7 +24,7 @@ func (n *Node) ChangeNetworkSettings(_ context.Context, change demes.NetworkChan
 		err = n.mail.ApplySettings(connections, n.transport.ChangeSettings)
 	}
 	if change.Mailboxes != nil {
-		n.publishAllLater()
+		n.chats.PublishAllLater()
 	}
 	if err == nil && change.WebApp != nil {
 		err = n.storeWebApp(webApp)

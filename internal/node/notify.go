@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/runner"
 )
 
 // NotifySettings returns the settings of this device's notifications.
@@ -14,8 +15,8 @@ func (n *Node) NotifySettings() demes.NotifySettings { return n.feeds.NotifySett
 func (n *Node) ChangeNotifySettings(change demes.NotifyChange) (demes.NotifySettings, error) {
 	settings, err := n.feeds.ChangeNotifySettings(change)
 	if err != nil {
-		return settings, storageError(err)
+		return settings, runner.StorageError(err)
 	}
-	n.refreshAllChats(context.Background()) // notifications that are on a screen may have to show less
+	n.chats.RefreshAll(context.Background()) // notifications that are on a screen may have to show less
 	return settings, nil
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -139,7 +139,7 @@ func TestOffersThatAreRefused(t *testing.T) {
 		if got := offers(alice, link(stranger)); got != wire.JoinAnswer_REFUSED {
 			t.Errorf("Alice offers a stranger's invite: %s", got)
 		}
-		for n := 1; n < node.MaxBrought; n++ {
+		for n := 1; n < join.MaxBrought; n++ {
 			if got := offers(alice, link(alice)); got != wire.JoinAnswer_WAITING {
 				t.Fatalf("offer %d of Alice: %s", n, got)
 			}

@@ -81,7 +81,7 @@ func (n *Node) propagatePower(now demes.Power) {
 	n.log.Debug("the power has changed", "mode", now.Mode, "battery", now.Battery, "phone", now.Phone)
 	n.transport.SetPower(now)
 	n.mail.SetAsleep(now.IsAsleep())
-	n.wakeAll()
+	n.chats.WakeAll()
 	if n.drive != nil {
 		n.drive.SetAsleep(now.IsAsleep())
 	}
@@ -112,17 +112,4 @@ func (n *Node) watchBattery() {
 func (p *power) close() {
 	p.stop()
 	p.watching.Wait()
-}
-
-// sleepCheck returns a function that reports whether this device or a given peer is in low-power sleep. id is the
-// peer's device id or account id.
-func (cs *chats) sleepCheck(id fmt.Stringer) func() bool {
-	return func() bool {
-		sleeps, other := cs.power.get().IsAsleep(), id.String()
-		cs.forEachMember(func(m demes.MemberView) {
-			isOther := m.Device == other || m.Account == other
-			sleeps = sleeps || m.Asleep && isOther
-		})
-		return sleeps
-	}
 }

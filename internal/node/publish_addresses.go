@@ -6,7 +6,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/courier"
+	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
@@ -79,15 +80,20 @@ func (w *addressTracker) spend(now int64) {
 
 // publisher publishes changes of this device's addresses to the members of all chats.
 type publisher struct {
-	*chats
+	chats     *runner.Set
+	transport *network
+	mail      *courier.Mailboxes
+	power     *power
+	now       func() demes.Now
+
 	tracker   addressTracker
 	changedAt int64 // Mono ms of the last address change that was reported to the mailboxes
 	quit      chan struct{}
 	done      chan struct{}
 }
 
-func newPublisher(cs *chats) *publisher {
-	p := &publisher{chats: cs, quit: make(chan struct{}), done: make(chan struct{})}
+func (n *Node) startPublisher() *publisher {
+	p := &publisher{chats: n.chats, transport: n.transport, mail: n.mail, power: &n.power, now: n.now, quit: make(chan struct{}), done: make(chan struct{})}
 	go p.run()
 	return p
 }
@@ -120,7 +126,7 @@ func (p *publisher) publishAddresses() {
 	if p.power.get().IsAsleep() {
 		return
 	}
-	addresses := p.addresses()
+	addresses := p.transport.advertised()
 	what := p.tracker.observe(p.now().Mono, addresses)
 	if p.tracker.since != p.changedAt {
 		p.changedAt = p.tracker.since
@@ -129,9 +135,9 @@ func (p *publisher) publishAddresses() {
 	if what == publishNothing {
 		return
 	}
-	for _, r := range p.runners() {
-		r.inbox.putOperation(&operation{done: make(chan struct{}), do: func(c *chat.Chat, now demes.Now) error {
-			me := c.Facts().State().Members[p.me.Device]
+	for _, r := range p.chats.All() {
+		r.Post(func(c *chat.Chat, now demes.Now) error {
+			me := c.Facts().State().Members[c.Facts().Self()]
 			if me == nil || me.IsRequested() { // publishAcceptance replaces that address
 				return nil
 			}
@@ -141,25 +147,8 @@ func (p *publisher) publishAddresses() {
 				return nil
 			}
 			return c.At(now).Outbox().Rename(me.Name, addresses)
-		}})
+		})
 	}
-}
-
-// publishAcceptance replaces the address that marks this device as a request, once the user has accepted the chat.
-func (r *runner) publishAcceptance(now demes.Now) {
-	c := r.chat
-	me := c.Facts().State().Members[r.me.Device]
-	if !me.IsRequested() || c.Roster().IsSecluded() || isChangingProfile(c) {
-		return
-	}
-	_ = c.At(now).Outbox().Rename(me.Name, r.addresses()) // if the chat rejects it now, it is retried in the next turn
-}
-
-// isChangingProfile reports whether this device has written a name or addresses that have not settled.
-func isChangingProfile(c *chat.Chat) bool {
-	isUnsigned := slices.ContainsFunc(c.Outbox().Unsigned(), func(item journal.OutboxItem) bool { return item.Kind == demes.KindProfile })
-	own := c.Facts().Pending().Logs[c.Facts().Self()]
-	return isUnsigned || slices.ContainsFunc(own, func(e *demes.Event) bool { return e.Kind == demes.KindProfile })
 }
 
 // lacks reports whether the first list is missing any element of the second.

@@ -1,6 +1,8 @@
 package node
 
-import "github.com/demes-chat/demes/internal/storekey"
+import (
+	"github.com/demes-chat/demes/internal/storekey"
+)
 
 // valuePush is the store key for the Web Push key and subscriptions of package push.
 var valuePush = storekey.NewProfile("push", storekey.OfDevice, storekey.KeptOnRestore)

@@ -22,12 +22,13 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // fakeServer offers an origin, unless that is empty, and holds the tags of the chats that its keeper is joining.
 type fakeServer struct {
-	node.Server
+	servers.Web
 	origin string
 	calls  session.CallRelay
 	tags   sync.Map

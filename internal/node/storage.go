@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/ops"
+	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/storekey"
 )
 
@@ -25,11 +27,11 @@ func (n *Node) openFileLimit() error {
 // Storage returns how much disk space files, imports and the database use on this device.
 func (n *Node) Storage(context.Context) (demes.StorageView, error) {
 	if n.drive == nil {
-		return demes.StorageView{}, errNoFiles
+		return demes.StorageView{}, ops.ErrNoFiles
 	}
 	space, err := n.drive.Space()
 	v := demes.StorageView{Limit: space.Limit, Used: space.Used, Free: space.Free, Imports: n.ImportsSize()}
-	if disk, is := n.store.(onDisk); is {
+	if disk, is := n.store.(runner.OnDisk); is {
 		v.Database, _ = disk.Usage()
 	}
 	if backed, is := n.store.(interface{ ReservedBytes() int64 }); is {
@@ -44,22 +46,19 @@ func (n *Node) Storage(context.Context) (demes.StorageView, error) {
 
 // addChatStorage adds what each chat takes on a keeper.
 func (n *Node) addChatStorage(v *demes.StorageView) (err error) {
-	var ids []demes.ChatID
-	for _, r := range n.runners() {
-		ids = append(ids, r.id)
-	}
+	ids := runner.IDsOf(n.chats.All())
 	slices.SortFunc(ids, func(a, b demes.ChatID) int { return bytes.Compare(a[:], b[:]) })
 	v.Keeper = &demes.KeeperStorageView{}
 	v.Room, v.Keeper.Chats, err = n.drive.Rooms(ids)
-	if err != nil || n.server == nil {
+	if err != nil || n.cfg.Server == nil {
 		return err
 	}
-	mail := n.server.MailBytes()
+	mail := n.cfg.Server.MailBytes()
 	for _, size := range mail {
 		v.Mailboxes += size
 	}
 	for i, id := range ids {
-		v.Keeper.Chats[i].BroughtBy = n.admissions.BroughtBy(id)
+		v.Keeper.Chats[i].BroughtBy = n.Admissions().BroughtBy(id)
 		v.Keeper.Chats[i].Mailbox = mail[id.String()]
 	}
 	return nil
@@ -69,7 +68,7 @@ func (n *Node) addChatStorage(v *demes.StorageView) (err error) {
 // not deleted.
 func (n *Node) SetStorage(_ context.Context, limit int64) error {
 	if n.drive == nil {
-		return errNoFiles
+		return ops.ErrNoFiles
 	}
 	if err := n.store.SetValue(valueFileLimit, binary.BigEndian.AppendUint64(nil, uint64(limit))); err != nil {
 		return err

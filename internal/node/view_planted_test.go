@@ -14,10 +14,10 @@ import (
 
 // plantedViewBugs break one check of sparseChat.judge each. In a file, the code is replaced with one in which "bug" is the switch.
 var plantedViewBugs = []struct{ check, file, code, with string }{
-	{"listed", "view/messages.go", "p.Messages = append(p.Messages, m.complete(c, v))", "if p.Messages = append(p.Messages, m.complete(c, v)); bug { p.Messages = append(p.Messages, v) }"},
-	{"counted", "view/unread.go", "isUnread(c, e, 0)", "!bug && isUnread(c, e, 0)"},
-	{"notified", "view/notify.go", "if m.Problem == nil {", "if m.Problem == nil && !bug {"},
-	{"found", "view/search.go", "if len(ask.Authors) > 0 &&", "if bug || len(ask.Authors) > 0 &&"},
+	{"listed", "../view/messages.go", "p.Messages = append(p.Messages, m.complete(c, v))", "if p.Messages = append(p.Messages, m.complete(c, v)); bug { p.Messages = append(p.Messages, v) }"},
+	{"counted", "../view/unread.go", "isUnread(c, e, 0)", "!bug && isUnread(c, e, 0)"},
+	{"notified", "../view/notify.go", "if m.Problem == nil {", "if m.Problem == nil && !bug {"},
+	{"found", "../view/search.go", "if len(ask.Authors) > 0 &&", "if bug || len(ask.Authors) > 0 &&"},
 	{"sent", "../chat/outbox/sent.go", "IsSent(seq uint64) bool {", "IsSent(seq uint64) bool { if bug { return false }"},
 	{"exported", "../feature/export/draft.go", "if part.To == 0 {", "if part.To == 0 && !bug {"},
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -157,7 +158,7 @@ func TestAChatRestsAfterAParting(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				all := parts(t)
 				time.Sleep(90 * time.Minute)
-				var before []node.Stats
+				var before []runner.Stats
 				for _, p := range all {
 					before = append(before, p.Stats())
 				}

@@ -76,6 +76,9 @@ func (r *Revocations) Has(account demes.AccountID, device demes.DeviceID) bool {
 	return r.Devices()[wire.AccountDevice{Account: account, Device: device}]
 }
 
+// Revokes reports whether another device has removed that of a profile from its account.
+func (r *Revocations) Revokes(me *Profile) bool { return r.Has(me.Account, me.Device) }
+
 // IsNew reports whether a revocation is not among the known ones.
 func (r *Revocations) IsNew(one *wire.Revocation) bool {
 	r.mu.Lock()

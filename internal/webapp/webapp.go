@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/store/reserve"
 )
 
@@ -46,12 +47,12 @@ func (cfg Config) isTrial() bool {
 }
 
 // gradual returns how the chats start.
-func (cfg Config) gradual() *node.Gradual {
+func (cfg Config) gradual() *runner.Gradual {
 	if cfg.Yield == nil {
 		return nil
 	}
 	first, _ := demes.ParseChatID(cfg.FirstChat) // zero if it is no id
-	return &node.Gradual{First: first, Yield: cfg.Yield}
+	return &runner.Gradual{First: first, Yield: cfg.Yield}
 }
 
 // App is a running node with its API.

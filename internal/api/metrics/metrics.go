@@ -14,11 +14,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/demes-chat/demes/internal/inspect/histogram"
-	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/runner"
 )
 
 // Handle serves what operators and developers look at.
-func Handle(mux *http.ServeMux, stats func() node.Stats) {
+func Handle(mux *http.ServeMux, stats func() runner.Stats) {
 	registry := prometheus.NewRegistry() // of its own: nothing else registers here
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	registry.MustRegister(statsCollector(stats))
@@ -31,7 +31,7 @@ func Handle(mux *http.ServeMux, stats func() node.Stats) {
 }
 
 // statsCollector reads the node's numbers when they are asked for.
-type statsCollector func() node.Stats
+type statsCollector func() runner.Stats
 
 // Describe describes nothing, so that metrics cost nothing until somebody asks.
 func (statsCollector) Describe(chan<- *prometheus.Desc) {}
@@ -54,7 +54,7 @@ func (c statsCollector) Collect(out chan<- prometheus.Metric) {
 
 	m.histogram("round_trip_seconds", "Round trips to connected devices.", s.RoundTrips)
 	m.counter("round_trips_lost_total", "Heartbeats that did not arrive.", float64(s.LostProbes))
-	for author, d := range map[string]node.Delays{"self": s.Own, "other": s.Others} {
+	for author, d := range map[string]runner.Delays{"self": s.Own, "other": s.Others} {
 		const from = "From sending a message, or from the arrival of another device's, "
 		m.histogram("message_shown_seconds", from+"until it was shown here.", d.Shown, "author", author)
 		m.histogram("message_settled_seconds", from+"until it was settled here.", d.Settled, "author", author)

@@ -17,7 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/identity"
-	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/account"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	nodeprofile "github.com/demes-chat/demes/internal/profile"
@@ -220,7 +220,7 @@ func importBackup(ctx context.Context, p *task.Program, file *os.File, fromInput
 			return err
 		}
 		opened.Lock = keystore.Lock{Key: kept.Key(), Ring: p.Keychain()}
-		return errors.Join(node.RestoreBackup(ctx, opened, kept, files), files.Close())
+		return errors.Join(account.RestoreBackup(ctx, opened, kept, files), files.Close())
 	})
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/nostr"
 	"github.com/demes-chat/demes/internal/platform/keystore"
@@ -95,7 +96,7 @@ type person struct {
 	key        keystore.KeySource
 	net        *transporttest.Network
 	mail       courier.Options
-	server     node.Server
+	server     servers.Web
 }
 
 // open starts today's program on a profile of the sample.

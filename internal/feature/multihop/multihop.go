@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/fanout"
 	"github.com/demes-chat/demes/internal/chat/policy"
+	"github.com/demes-chat/demes/internal/chat/summary"
 	"github.com/demes-chat/demes/internal/feature/miniapp/realtime"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -18,17 +19,17 @@ const intervalPerMember = 2
 
 // Members returns the members of a very large chat who are online and awake, but have no direct link to this
 // device. It returns nil for a smaller chat.
-func Members(v demes.ChatView, self demes.DeviceID, isUp func(demes.DeviceID) bool) map[demes.DeviceID]bool {
-	if len(v.Members) <= fanout.Threshold {
+func Members(all []summary.Member, self demes.DeviceID, isUp func(demes.DeviceID) bool) map[demes.DeviceID]bool {
+	if len(all) <= fanout.Threshold {
 		return nil
 	}
 	out := map[demes.DeviceID]bool{}
-	for _, m := range v.Members {
-		if !m.Online || m.Asleep || m.Keeper {
+	for _, m := range all {
+		if !m.IsOnline || m.IsAsleep || m.IsKeeper {
 			continue
 		}
-		if d, err := demes.ParseDeviceID(m.Device); err == nil && d != self && !isUp(d) {
-			out[d] = true
+		if m.Device != self && !isUp(m.Device) {
+			out[m.Device] = true
 		}
 	}
 	return out

@@ -16,6 +16,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/runner"
+	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/nostr"
 	"github.com/demes-chat/demes/internal/server"
@@ -41,7 +43,7 @@ type device struct {
 	relayDelay   atomic.Int64           // of each dial, in ns
 	relayConns   sync.Map               // of net.Conn
 	refusesMail  atomic.Bool            // its user has turned mailboxes off
-	server       node.Server            // nil: it is a member
+	server       servers.Web            // nil: it is a member
 	agreesAnyway atomic.Bool            // to public relays, although the group has a server
 	lid          lid
 	traffic      traffic // with relays
@@ -306,9 +308,9 @@ func (d *device) messages(chat demes.ChatID) (all []demes.MessageView, _ error) 
 const pageSize = 500
 
 // gradual starts a browser's chats as the browser app does, with the world's main chat in view.
-func (d *device) gradual() *node.Gradual {
+func (d *device) gradual() *runner.Gradual {
 	if !d.isBrowser() {
 		return nil
 	}
-	return &node.Gradual{First: d.world.chat, Yield: func() { time.Sleep(20 * time.Millisecond) }}
+	return &runner.Gradual{First: d.world.chat, Yield: func() { time.Sleep(20 * time.Millisecond) }}
 }

@@ -6,14 +6,16 @@ import (
 	"io"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/summary"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Chat is a snapshot of one chat on this device.
 type Chat struct {
-	demes.ChatView
-	Key demes.ChatID
+	demes.ChatView // for its title and progress
+	Summary        *summary.Chat
+	Key            demes.ChatID
 
 	Preferences demes.Hash // of the drafts, stars, scheduled texts and notification settings
 	HasExpiring bool       // it has disappearing messages, which a copy omits
@@ -45,6 +47,14 @@ func (c Chat) manifestVersion() demes.Hash {
 	return demes.Sum(all)
 }
 
+// Imports tells which imports this device has.
+type Imports interface {
+	// UnsharedImports returns the ids of the imports that no message carries.
+	UnsharedImports() map[demes.ChatID][]demes.Hash
+	// LacksImport reports whether this device has a chat, and has never had one of its imports.
+	LacksImport(ctx context.Context, id demes.ChatID, file demes.Hash) (bool, error)
+}
+
 // Chats gives both sides of a move access to the chats.
 type Chats interface {
 	// List returns the chats that the user sees, except lobbies.
@@ -53,15 +63,10 @@ type Chats interface {
 	IsDeleted(demes.ChatID) bool
 	// HasOwnLinks reports whether this device has made invite links for a chat that can still be used.
 	HasOwnLinks(ctx context.Context, id demes.ChatID) bool
-	// UnsharedImports returns the ids of the imports that no message carries.
-	UnsharedImports() map[demes.ChatID][]demes.Hash
-	// LacksImport reports whether this device has a chat, and has never had one of its imports.
-	LacksImport(ctx context.Context, id demes.ChatID, file demes.Hash) (bool, error)
 
 	// Write responds to a request of the new device, and Fetch sends one.
 	Write(ctx context.Context, id demes.ChatID, fetch *wire.MoveFetch, to io.Writer) error
 	Fetch(ctx context.Context, from demes.DeviceID, id demes.ChatID, fetch *wire.MoveFetch) (io.Reader, error)
-	Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error
 
 	// AddCopy, AddImport and SetValue store what Fetch has returned.
 	AddCopy(ctx context.Context, id demes.ChatID, from io.Reader) error
@@ -75,6 +80,4 @@ type Chats interface {
 	InheritHolders(id demes.ChatID, known *wire.FilesKnown)
 	// InheritFiles has the files fetched in the background, and returns how many are missing.
 	InheritFiles(from demes.DeviceID, id demes.ChatID, files []demes.Hash) (missing int, lacksSpace bool)
-	// InheritScheduled makes this device the sender of the old one's scheduled texts.
-	InheritScheduled(ctx context.Context, from demes.DeviceID) error
 }

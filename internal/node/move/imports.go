@@ -90,7 +90,7 @@ func (s *importSync) sendOffers() {
 }
 
 func (s *importSync) ownOffer() *wire.ImportOffer {
-	offer, all := &wire.ImportOffer{}, s.cfg.Chats.UnsharedImports()
+	offer, all := &wire.ImportOffer{}, s.cfg.Imports.UnsharedImports()
 	byID := func(a, b demes.ChatID) int { return slices.Compare(a[:], b[:]) }
 	for _, chat := range slices.SortedFunc(maps.Keys(all), byID) {
 		for _, id := range all[chat] {
@@ -118,7 +118,7 @@ func (s *importSync) fetch(ctx context.Context, from demes.DeviceID, chat demes.
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if lacks, err := s.cfg.Chats.LacksImport(ctx, chat, id); !lacks {
+	if lacks, err := s.cfg.Imports.LacksImport(ctx, chat, id); !lacks {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx) // closes the stream

@@ -32,7 +32,6 @@ var errMayNotFetch = errors.New("the device may not fetch this")
 
 // Node gives the Mover access to the node.
 type Node interface {
-	RevokeDevice(ctx context.Context, device demes.DeviceID) error
 	// IsRevoked reports whether the account has revoked a device.
 	IsRevoked(demes.DeviceID) bool
 	IsUp(demes.DeviceID) bool
@@ -43,10 +42,17 @@ type Node interface {
 
 // Config holds the dependencies of a Mover.
 type Config struct {
-	Values    profile.Values
-	Me        *profile.Profile
-	Node      Node
-	Chats     Chats
+	Values  profile.Values
+	Me      *profile.Profile
+	Node    Node
+	Chats   Chats
+	Imports Imports
+
+	Handover func(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error
+	// InheritScheduled makes this device the sender of the old one's scheduled texts.
+	InheritScheduled func(ctx context.Context, from demes.DeviceID) error
+	RevokeDevice     func(ctx context.Context, device demes.DeviceID) error
+
 	OnChanged func()                // the view may have changed
 	OnActive  func(context.Context) // the result of IsActive has changed
 	Log       *slog.Logger
@@ -308,10 +314,10 @@ func (m *Mover) receive(ctx context.Context, from demes.DeviceID, ask *wire.Move
 		m.cfg.Node.Send(from, &wire.AccountNews{MoveAnswer: m.heir.answer(from, ask)})
 		return nil
 	}
-	if err := m.cfg.Chats.InheritScheduled(ctx, from); err != nil {
+	if err := m.cfg.InheritScheduled(ctx, from); err != nil {
 		return err
 	}
-	return m.cfg.Node.RevokeDevice(ctx, from)
+	return m.cfg.RevokeDevice(ctx, from)
 }
 
 func isDiskFull(err error) bool { return errors.Is(err, &demes.Error{Code: demes.CodeStorageFull}) }

@@ -43,15 +43,16 @@ func (m *Mover) View(ctx context.Context) (*demes.MoveView, error) {
 // waitOf returns what would be lost of a chat with this device. Its cause is empty if nothing would.
 func (m *Mover) waitOf(chat Chat, progress *wire.MoveAnswer_Chat) demes.MoveWait {
 	wait := demes.MoveWait{Chat: chat.ID, Title: chat.Title, Files: int(progress.GetMissingFiles())}
-	others, heir := m.otherPeople(chat), m.successorIn(chat)
+	now, _ := m.snapshot()
+	others, heir := m.otherPeople(chat), chat.Summary.Find(now.To)
 	isShared := !chat.isClosed() && len(others) > 0
 	var awaited []string
 	switch {
 	case progress.GetLacksSpace():
 		wait.For = demes.MoveWaitsForSpace
-	case isShared && heir != nil && heir.Browser && !chat.Mailbox:
+	case isShared && heir != nil && heir.IsBrowser && !chat.Summary.HasMailbox:
 		wait.For = demes.MoveWaitsForMailbox
-	case isShared && heir == nil && chat.Mode == demes.ModeProvisional: // nobody can admit it
+	case isShared && heir == nil && chat.Summary.IsProvisional: // nobody can admit it
 		awaited = m.absentVoters(chat)
 		wait.For = demes.MoveWaitsForHistory
 	case wait.Files > 0:
@@ -87,23 +88,13 @@ func (m *Mover) isWitnessed(chat Chat, progress *wire.MoveAnswer_Chat) bool {
 
 // otherPeople returns the names of those who stay in a chat, without the user.
 func (m *Mover) otherPeople(chat Chat) (names []string) {
-	isListed := map[string]bool{m.cfg.Me.Account.String(): true}
-	for _, one := range chat.Members {
-		isPerson := !one.Keeper && !one.Leaving && !one.Revoked
+	isListed := map[demes.AccountID]bool{m.cfg.Me.Account: true}
+	for _, one := range chat.Summary.Members {
+		isPerson := !one.IsKeeper && !one.IsLeaving && !one.HasLeft && !one.IsRevoked
 		if isPerson && !isListed[one.Account] {
 			isListed[one.Account] = true
 			names = append(names, one.Name)
 		}
 	}
 	return names
-}
-
-// successorIn returns the new device as a member of a chat, or nil.
-func (m *Mover) successorIn(chat Chat) *demes.MemberView {
-	now, _ := m.snapshot()
-	at := slices.IndexFunc(chat.Members, func(one demes.MemberView) bool { return one.Device == now.To.String() })
-	if at < 0 {
-		return nil
-	}
-	return &chat.Members[at]
 }

@@ -5,16 +5,17 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/summary"
 )
 
 // The old device stops voting when it is revoked. A chat whose quorum needs that vote would then stall.
 
 // otherVoters returns the voters besides this device: those who are online or use the mailbox, and the rest.
-func (m *Mover) otherVoters(chat Chat) (present, absent []demes.MemberView) {
-	for _, one := range chat.Members {
+func (m *Mover) otherVoters(chat Chat) (present, absent []summary.Member) {
+	for _, one := range chat.Summary.Members {
 		switch {
-		case !one.Council || one.Device == m.cfg.Me.Device.String():
-		case one.Online || one.ByMail:
+		case !one.Votes || one.Device == m.cfg.Me.Device:
+		case one.IsOnline || one.UsesMail:
 			present = append(present, one)
 		default:
 			absent = append(absent, one)
@@ -25,19 +26,19 @@ func (m *Mover) otherVoters(chat Chat) (present, absent []demes.MemberView) {
 
 // needsOwnVote reports whether this device votes in a chat, and the other voters who are present are no quorum.
 func (m *Mover) needsOwnVote(chat Chat) bool {
-	isOwnVote := func(one demes.MemberView) bool { return one.Council && one.Device == m.cfg.Me.Device.String() }
+	isOwnVote := func(one summary.Member) bool { return one.Votes && one.Device == m.cfg.Me.Device }
 	present, absent := m.otherVoters(chat)
-	return slices.ContainsFunc(chat.Members, isOwnVote) && len(present) <= len(absent)+1
+	return slices.ContainsFunc(chat.Summary.Members, isOwnVote) && len(present) <= len(absent)+1
 }
 
 // absentVoters returns the names of the other people whose votes are missing.
 func (m *Mover) absentVoters(chat Chat) (names []string) {
 	present, absent := m.otherVoters(chat)
-	if chat.Mode == demes.ModeProvisional { // those who use the mailbox have to read it
-		absent = append(absent, slices.DeleteFunc(present, func(one demes.MemberView) bool { return one.Online })...)
+	if chat.Summary.IsProvisional { // those who use the mailbox have to read it
+		absent = append(absent, slices.DeleteFunc(present, func(one summary.Member) bool { return one.IsOnline })...)
 	}
 	for _, one := range absent {
-		if one.Account != m.cfg.Me.Account.String() {
+		if one.Account != m.cfg.Me.Account {
 			names = append(names, one.Name)
 		}
 	}
@@ -49,14 +50,14 @@ func (m *Mover) absentVoters(chat Chat) (names []string) {
 func (m *Mover) passVote(ctx context.Context, chat Chat, to demes.DeviceID) {
 	present, absent := m.otherVoters(chat)
 	isOnlyVoter := len(present)+len(absent) == 0
-	heir := m.successorIn(chat)
-	if heir == nil || heir.Browser && !isOnlyVoter {
+	heir := chat.Summary.Find(to)
+	if heir == nil || heir.IsBrowser && !isOnlyVoter {
 		return
 	}
-	isHost := chat.Host != nil && chat.Host.Device == m.cfg.Me.Device.String()
-	online := slices.IndexFunc(present, func(one demes.MemberView) bool { return one.Online })
+	isHost := chat.Summary.Host == m.cfg.Me.Device
+	online := slices.IndexFunc(present, func(one summary.Member) bool { return one.IsOnline })
 	if isHost && online >= 0 {
-		to, _ = demes.ParseDeviceID(present[online].Device) // the chat wrote it
+		to = present[online].Device
 	}
-	_ = m.cfg.Chats.Handover(ctx, chat.Key, &to)
+	_ = m.cfg.Handover(ctx, chat.Key, &to)
 }

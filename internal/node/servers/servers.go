@@ -4,9 +4,12 @@
 // A home chat is one that the operator has given to the server, by a keeper's link or a setup link. Its members are
 // the server's people. A brought chat is one that they have added.
 //
-//	admissions.go  the server's side: setup links, and who may bring a chat
-//	requests.go    the member's side: asking until the chat uses the server
-//	home.go        the user's consent for new chats, and following a replacement
+//	admissions.go    the server's side: setup links, and who may bring a chat
+//	requests.go      the member's side: asking until the chat uses the server
+//	home.go          the user's consent for new chats, and following a replacement
+//	member_chats.go  the chats, for those two
+//	service.go       Service, which connects a keeper's web server with its chats; with service_part.go, home_chats.go and shelf.go
+//	role.go          whether a profile is a keeper
 package servers
 
 import "github.com/demes-chat/demes"

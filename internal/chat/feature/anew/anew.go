@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/summary"
 )
 
 // MaxPeople limits those who are invited. Each takes one of the new chat's open invites.
@@ -30,14 +31,14 @@ type Plan struct {
 
 // NewPlan returns the plan by which the user starts a group anew without some of its people. It also leaves out those
 // who are blocked, on their way out, or have only revoked devices.
-func NewPlan(old demes.ChatView, self demes.AccountID, without []demes.AccountID) (Plan, error) {
+func NewPlan(old *summary.Chat, self demes.AccountID, without []demes.AccountID, isBlocked func(demes.AccountID) bool) (Plan, error) {
 	people := peopleOf(old)
 	isUnknown := func(account demes.AccountID) bool {
 		return !slices.ContainsFunc(people, func(p person) bool { return p.account == account })
 	}
-	isPrivate := old.Untitled && len(people) <= 2
+	isPrivate := old.Title == "" && len(people) <= 2
 	switch {
-	case old.Phase != demes.PhaseLive || old.Notes || isPrivate:
+	case !old.IsLive() || old.IsNotes || isPrivate:
 		return Plan{}, errNoGroup
 	case slices.Contains(without, self):
 		return Plan{}, errSelf
@@ -49,7 +50,7 @@ func NewPlan(old demes.ChatView, self demes.AccountID, without []demes.AccountID
 	for _, p := range people {
 		switch {
 		case p.account == self:
-		case p.mayCome && !slices.Contains(without, p.account):
+		case p.mayCome && !isBlocked(p.account) && !slices.Contains(without, p.account):
 			plan.Invited = append(plan.Invited, p.account)
 		default:
 			plan.LeftOut = append(plan.LeftOut, p.account)
@@ -70,20 +71,18 @@ type person struct {
 }
 
 // peopleOf groups a chat's devices by person.
-func peopleOf(v demes.ChatView) (people []person) {
-	for _, m := range v.Members {
-		account, err := demes.ParseAccountID(m.Account)
-		if m.Keeper || err != nil {
+func peopleOf(s *summary.Chat) (people []person) {
+	for _, m := range s.Members {
+		if m.IsKeeper {
 			continue
 		}
-		at := slices.IndexFunc(people, func(p person) bool { return p.account == account })
+		at := slices.IndexFunc(people, func(p person) bool { return p.account == m.Account })
 		if at < 0 {
 			at = len(people)
-			people = append(people, person{account: account, name: m.Name})
+			people = append(people, person{account: m.Account, name: m.Name})
 		}
-		isBeingRemoved := slices.ContainsFunc(v.Removing, func(p demes.PersonView) bool { return p.Account == m.Account })
-		isOnTheWayOut := m.Revoked || m.Leaving || isBeingRemoved
-		if !m.Blocked && !isOnTheWayOut {
+		isOnTheWayOut := m.IsRevoked || m.IsLeaving || m.HasLeft || m.IsBeingRemoved
+		if !isOnTheWayOut {
 			people[at].mayCome = true
 		}
 	}

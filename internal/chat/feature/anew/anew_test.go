@@ -5,23 +5,26 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/summary"
 )
 
 var ana, oldAna, ben, cy = demes.AccountID{1}, demes.AccountID{2}, demes.AccountID{3}, demes.AccountID{4}
 
-func family() demes.ChatView {
-	return demes.ChatView{Phase: demes.PhaseLive, Members: []demes.MemberView{
-		{Account: ana.String(), Name: "Ana"},
-		{Account: oldAna.String(), Name: "Ana"},
-		{Account: ben.String(), Name: "Ben", Revoked: true},
-		{Account: ben.String(), Name: "Ben"},
-		{Account: cy.String(), Name: "Cy", Blocked: true},
-		{Name: "server", Keeper: true},
+func isCy(account demes.AccountID) bool { return account == cy }
+
+func family() *summary.Chat {
+	return &summary.Chat{Title: "Family", Phase: demes.PhaseLive, Members: []summary.Member{
+		{Account: ana, Name: "Ana"},
+		{Account: oldAna, Name: "Ana"},
+		{Account: ben, Name: "Ben", IsRevoked: true},
+		{Account: ben, Name: "Ben"},
+		{Account: cy, Name: "Cy"},
+		{Name: "server", IsKeeper: true},
 	}}
 }
 
 func TestAPlanNamesAllWhoAreLeftOut(t *testing.T) {
-	plan, err := NewPlan(family(), ana, []demes.AccountID{oldAna})
+	plan, err := NewPlan(family(), ana, []demes.AccountID{oldAna}, isCy)
 	text := "I have started this group anew, without Ana (" + oldAna.String()[:8] + "), Cy."
 	if err != nil || !slices.Equal(plan.Invited, []demes.AccountID{ben}) || !slices.Equal(plan.LeftOut, []demes.AccountID{oldAna, cy}) || plan.Text != text {
 		t.Fatalf("%+v, %v", plan, err)
@@ -30,12 +33,12 @@ func TestAPlanNamesAllWhoAreLeftOut(t *testing.T) {
 
 func TestAPlanIsRefused(t *testing.T) {
 	private, large := family(), family()
-	private.Untitled, private.Members = true, private.Members[:2]
+	private.Title, private.Members = "", private.Members[:2]
 	for i := range MaxPeople {
-		large.Members = append(large.Members, demes.MemberView{Account: demes.AccountID{9, byte(i)}.String()})
+		large.Members = append(large.Members, summary.Member{Account: demes.AccountID{9, byte(i)}})
 	}
 	for _, c := range []struct {
-		chat    demes.ChatView
+		chat    *summary.Chat
 		without []demes.AccountID
 		want    error
 	}{
@@ -44,7 +47,7 @@ func TestAPlanIsRefused(t *testing.T) {
 		{private, nil, errNoGroup},
 		{large, nil, errTooMany},
 	} {
-		_, err := NewPlan(c.chat, ana, c.without)
+		_, err := NewPlan(c.chat, ana, c.without, isCy)
 		if err == nil || err.Error() != c.want.Error() {
 			t.Errorf("got %v, want %v", err, c.want)
 		}

@@ -1,0 +1,104 @@
+package node
+
+import (
+	"context"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/courier"
+	"github.com/demes-chat/demes/internal/node/rounds"
+	"github.com/demes-chat/demes/internal/node/runner"
+	"github.com/demes-chat/demes/internal/push/wake"
+	"github.com/demes-chat/demes/internal/view"
+)
+
+// partsOf returns what the other components do in each turn of a chat, in their order.
+func (n *Node) partsOf(r *runner.Runner) []runner.Part {
+	return []runner.Part{
+		n.ChatOps.Part(r), n.MessageOps.Part(r), n.CallOps.Part(r),
+		n.Service.Part(r),
+		n.Founder.Part(r), n.door.Part(r),
+		n.Self.Part(r), n.ownChats.Part(r), n.document.Part(r),
+		&router{
+			r: r, network: n.transport, links: n.links, rounds: n.rounds, realtime: &n.realtime, calls: n.CallOps,
+			invitee: n.invitee, preparer: n.preparer, vacancies: n.vacancies, document: n.document,
+		},
+		&mailPart{courier: n.mail.Courier(r.ID, r.Submit, n.drive), now: n.now},
+		&pushPart{waking: n.waking, feed: r.Feed},
+	}
+}
+
+// mailPart carries a chat's letters.
+type mailPart struct {
+	runner.NoPart
+	courier *courier.Courier
+	now     func() demes.Now
+}
+
+func (p *mailPart) Before(c *chat.Chat, now demes.Now) { p.courier.Prepare(c, now) }
+
+func (p *mailPart) Continue(c *chat.Chat) (again bool) {
+	again = p.courier.NeedsPrepare(c)
+	if again {
+		p.courier.Prepare(c, p.now())
+	}
+	return again
+}
+
+func (p *mailPart) After(c *chat.Chat) { p.courier.Update(c) }
+func (p *mailPart) Close()             { p.courier.Close() }
+
+// pushPart subscribes a browser to a chat's pushes, or sends them on a server.
+type pushPart struct {
+	runner.NoPart
+	waking *wake.Service
+	feed   *view.Feed
+}
+
+func (p *pushPart) Before(c *chat.Chat, _ demes.Now) { p.waking.Prepare(c, p.feed.Mute()) }
+
+func (p *pushPart) Continue(c *chat.Chat) (again bool) {
+	return p.waking.Resubscribe(c, p.feed.Mute()) || p.waking.SealPreview(c, p.feed.Preview)
+}
+
+func (p *pushPart) After(c *chat.Chat) { p.waking.Update(c) }
+
+// startRounds starts the periodic jobs.
+func (n *Node) startRounds() {
+	n.rounds.Start(rounds.Config{HandleMailed: n.handleMailed, OnOver: n.chats.WakeAll, Jobs: []func(context.Context){
+		n.serverRequests.Review,
+		n.mover.Review,
+		n.ResumeFoundings,
+		n.AdoptStrandedGuests,
+		n.sendOffers,
+		n.vacancies.OfferVacancies,
+		n.vacancies.MailVacancies,
+		n.ownChats.NotifyFollowers,
+		n.document.Syncer().Sync,
+		n.storeAccountFile,
+		n.SweepShelf,
+		func(context.Context) { n.chats.PurgeDeleted() },
+	}})
+}
+
+// handleMailed handles the frames that letters have brought. A block precedes the offers that it refuses. These precede
+// the prepared chats, whose review may evict the secrets that they need.
+func (n *Node) handleMailed(ctx context.Context) (isDone bool) {
+	hasDocuments := n.document.MergeMailed(ctx)
+	hasOffers := n.invitee.AcceptMailedOffers(ctx)
+	n.preparer.Review(ctx)
+	hasVacancies := n.vacancies.TakeMailedVacancies()
+	return hasDocuments && hasOffers && hasVacancies
+}
+
+func (n *Node) sendOffers(ctx context.Context) {
+	if err := n.offers.Send(ctx); err != nil {
+		n.log.Warn("an offer stays open", "err", err)
+	}
+}
+
+func (n *Node) storeAccountFile(ctx context.Context) {
+	if n.cfg.Server == nil && !n.revocations.Revokes(n.me) {
+		n.accountFile.Review(ctx)
+	}
+}
