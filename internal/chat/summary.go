@@ -20,6 +20,8 @@ func (c *Chat) Summary() *summary.Chat {
 		Members: slices.Concat(c.summarizeMembers(), c.summarizeKeepers()), SinceMs: math.MaxInt64,
 		KnowsMembers: !isGone || c.roster.IsRevoked(self) && state.IsMember(self),
 	}
+	s.WebApp, _ = provisional.WebApp()
+	s.Successor, s.ReplaceableOrigins = c.roster.Successor(), c.servers.ReplaceableOrigins()
 	if host, known := c.hosts.CurrentHost(); known && !isGone {
 		s.Host = host
 	}
@@ -87,6 +89,7 @@ func (c *Chat) summarizeKeepers() (all []summary.Member) {
 	for _, d := range demes.SortedDevices(keepers) {
 		m := c.summarizeDevice(d)
 		m.IsKeeper, m.Name, m.Server = true, keepers[d].Name, c.servers.View(d)
+		m.ReplacedBy, m.HasFailedClaim = c.servers.ReplacementOf(d), c.servers.FailedClaimOf(d) != ""
 		_, m.Account, _ = c.facts.Checker().OpenCert(keepers[d].Cert) // verified when the keeper joined
 		all = append(all, m)
 	}

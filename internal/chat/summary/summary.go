@@ -21,6 +21,10 @@ type Chat struct {
 	IsTroubled bool // it has a problem, or goes on without this device
 	HasMailbox bool
 
+	WebApp             string   // its address of the browser app, or ""
+	Successor          string   // the id of the accepted chat that replaces it, or ""
+	ReplaceableOrigins []string // at which any member may add a server in place of a lost one
+
 	Host          demes.DeviceID // zero: none is known
 	IsProvisional bool           // nothing settles now
 
@@ -42,6 +46,9 @@ type Member struct {
 	Cert    *wire.DeviceCert  // nil for a keeper
 	Server  *demes.ServerView // nil unless it is a keeper that has offered one
 
+	ReplacedBy     demes.DeviceID // the keeper that has taken over this one's origin; zero: none
+	HasFailedClaim bool           // it has not proved that it is at the origin that it offers
+
 	IsKeeper  bool
 	IsBrowser bool
 	Votes     bool
@@ -58,8 +65,11 @@ type Member struct {
 	UsesMail   bool // it is offline, and has written letters lately
 }
 
+// IsServerInUse reports whether the chat's mailbox is at m.
+func (m Member) IsServerInUse() bool { return m.Server != nil && m.Server.InUse }
+
 // IsHomeServer reports whether m is the chat's server, and takes further chats of its members.
-func (m Member) IsHomeServer() bool { return m.Server != nil && m.Server.InUse && m.Server.TakesChats }
+func (m Member) IsHomeServer() bool { return m.IsServerInUse() && m.Server.TakesChats }
 
 // IsOpen reports whether the chat has been opened.
 func (s *Chat) IsOpen() bool { return s.Phase != "" }

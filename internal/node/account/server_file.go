@@ -54,7 +54,7 @@ func (f *ServerFile) Servers() (all []accountfile.Server) {
 				at = len(all)
 				all = append(all, accountfile.Server{Keeper: m.Device, Origin: m.Server.Origin, IsOnline: f.cfg.Links.IsUp(m.Device)})
 			}
-			all[at].IsInUse = all[at].IsInUse || m.Server.InUse
+			all[at].IsInUse = all[at].IsInUse || m.IsServerInUse()
 		}
 	}
 	return all
@@ -71,7 +71,7 @@ func (f *ServerFile) Fingerprint() demes.Hash {
 			facts = append(facts, fmt.Sprintln(s.ID, own.lasting))
 		}
 		for _, m := range s.Members {
-			facts = append(facts, fmt.Sprintln(s.ID, m.Device, m.Votes, m.Server != nil && m.Server.InUse))
+			facts = append(facts, fmt.Sprintln(s.ID, m.Device, m.Votes, m.IsServerInUse()))
 			if s.Title == "" { // the chat is named after them
 				facts = append(facts, fmt.Sprintln(s.ID, m.Name))
 			}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/summary"
 	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/storekey"
 )
@@ -28,41 +29,43 @@ type answer struct {
 // home is a server that takes the user's chats.
 type home struct {
 	demes.HomeServerView
+	chat     demes.ChatID
+	keeper   demes.DeviceID
 	isOnline bool
 	takesApp bool // the home chat uses its browser app
 }
 
 func (h *home) request() *request {
-	return &request{Keeper: parseDevice(h.Keeper), Origin: h.Origin, TakesApp: h.takesApp}
-}
-
-// IsHomeServer reports whether a member is the chat's server, and takes further chats of its members.
-func IsHomeServer(m demes.MemberView) bool {
-	return m.Server != nil && m.Server.InUse && m.Server.TakesChats
+	return &request{Keeper: h.keeper, Origin: h.Origin, TakesApp: h.takesApp}
 }
 
 // isSuperseded reports whether a chat's successor is a home chat. A lost server cannot say that the home chat has moved.
-func isSuperseded(v demes.ChatView, views []demes.ChatView) bool {
-	isNewHome := func(next demes.ChatView) bool {
-		return next.ID == v.Successor && slices.ContainsFunc(next.Members, IsHomeServer)
+func isSuperseded(s *summary.Chat, chats []*summary.Chat) bool {
+	isNewHome := func(next *summary.Chat) bool {
+		return next.ID.String() == s.Successor && slices.ContainsFunc(next.Members, summary.Member.IsHomeServer)
 	}
-	return v.Successor != "" && slices.ContainsFunc(views, isNewHome)
+	return s.Successor != "" && slices.ContainsFunc(chats, isNewHome)
 }
 
-// homesIn returns the servers of the home chats among some chats, without the user's answers.
-func homesIn(views []demes.ChatView) (all []*home) {
-	for _, v := range views {
-		if isSuperseded(v, views) {
+// homesIn returns the servers of the home chats among some chats, without their titles and the user's answers.
+func homesIn(chats []*summary.Chat) (all []*home) {
+	for _, s := range chats {
+		if isSuperseded(s, chats) {
 			continue
 		}
-		for _, m := range v.Members {
-			if IsHomeServer(m) {
-				one := demes.HomeServerView{ServerView: *m.Server, Chat: v.ID, Title: v.Title}
-				all = append(all, &home{one, m.Online, v.WebApp == one.Origin+"/"})
+		for _, m := range s.Members {
+			if m.IsHomeServer() {
+				shown := demes.HomeServerView{ServerView: *m.Server, Chat: s.ID.String()}
+				all = append(all, &home{HomeServerView: shown, chat: s.ID, keeper: m.Device, isOnline: m.IsOnline, takesApp: servesAppOf(s, m)})
 			}
 		}
 	}
 	return all
+}
+
+// servesAppOf reports whether a chat uses the browser app of a server.
+func servesAppOf(s *summary.Chat, server summary.Member) bool {
+	return s.WebApp == server.Server.Origin+"/"
 }
 
 // answers returns the user's answers by origin. They are not cached, because a restore replaces them.
@@ -74,7 +77,7 @@ func (rs *Requests) answers() map[string]answer {
 
 // homes returns the servers of the user's home chats: those that are agreed to, the unanswered, and the declined.
 func (rs *Requests) homes() []*home {
-	all := homesIn(rs.cfg.Chats.Views())
+	all := homesIn(rs.cfg.Chats.Summaries())
 	if len(all) == 0 {
 		return nil
 	}
@@ -106,6 +109,7 @@ func (h *home) isAgreed() bool { return h.Use != nil && *h.Use }
 // Home returns the server for the user's new chats, or nil if there is none.
 func (rs *Requests) Home() *demes.HomeServerView {
 	if all := rs.homes(); len(all) > 0 {
+		all[0].Title = rs.cfg.Chats.Title(all[0].chat)
 		return &all[0].HomeServerView
 	}
 	return nil
@@ -114,7 +118,7 @@ func (rs *Requests) Home() *demes.HomeServerView {
 // Answer persists whether the user's new chats use the server of a home chat.
 func (rs *Requests) Answer(id demes.ChatID, use bool) error {
 	all := rs.homes()
-	at := slices.IndexFunc(all, func(h *home) bool { return h.Chat == id.String() })
+	at := slices.IndexFunc(all, func(h *home) bool { return h.chat == id })
 	if at < 0 {
 		return demes.Problem(demes.CodeBadInput, "This chat has no server that takes further chats", "Ask whoever runs your server for a setup link.")
 	}
@@ -151,23 +155,22 @@ func (rs *Requests) AddToNew(ctx context.Context, id demes.ChatID) (homeChat dem
 	if h == nil {
 		return demes.ChatID{}, false, nil
 	}
-	return parseChat(h.Chat), true, rs.addToFounded(ctx, id, h.request(), h.isOnline)
+	return h.chat, true, rs.addToFounded(ctx, id, h.request(), h.isOnline)
 }
 
 // AddLike adds the server that another chat uses, if any, to a chat that the user has just founded. It waits like AddToNew.
-func (rs *Requests) AddLike(ctx context.Context, id demes.ChatID, other demes.ChatView) error {
-	var server *demes.MemberView
+func (rs *Requests) AddLike(ctx context.Context, id demes.ChatID, other *summary.Chat) error {
+	var server *summary.Member
 	for _, m := range other.Members {
-		isInUse := m.Server != nil && m.Server.InUse
-		if isInUse && (server == nil || m.Online) { // a lost server may still be listed beside its replacement
+		if m.IsServerInUse() && (server == nil || m.IsOnline) { // a lost server may still be listed beside its replacement
 			server = &m
 		}
 	}
 	if server == nil {
 		return nil
 	}
-	r := &request{Keeper: parseDevice(server.Device), Origin: server.Server.Origin, TakesApp: other.WebApp == server.Server.Origin+"/"}
-	return rs.addToFounded(ctx, id, r, server.Online)
+	r := &request{Keeper: server.Device, Origin: server.Server.Origin, TakesApp: servesAppOf(other, *server)}
+	return rs.addToFounded(ctx, id, r, server.IsOnline)
 }
 
 // addToFounded begins a request, and makes the first attempt if its server is online.
@@ -184,11 +187,11 @@ func (rs *Requests) addToFounded(ctx context.Context, id demes.ChatID, r *reques
 
 // followReplacement looks for chats whose mailbox is with the lost predecessor of a home server.
 func (rs *Requests) followReplacement(ctx context.Context) {
-	views := rs.cfg.Chats.Views()
-	for _, h := range slices.DeleteFunc(homesIn(views), func(h *home) bool { return !h.isOnline }) {
-		for _, v := range views {
-			key := [2]string{v.ID, h.Keeper}
-			if v.ID == h.Chat || rs.followed[key] || !hadMailboxAtPredecessor(v, h) {
+	chats := rs.cfg.Chats.Summaries()
+	for _, h := range slices.DeleteFunc(homesIn(chats), func(h *home) bool { return !h.isOnline }) {
+		for _, s := range chats {
+			key := [2]string{s.ID.String(), h.Keeper}
+			if s.ID == h.chat || rs.followed[key] || !hadMailboxAtPredecessor(s, h) {
 				continue
 			}
 			agreed := rs.agreedHome()
@@ -196,26 +199,25 @@ func (rs *Requests) followReplacement(ctx context.Context) {
 				break
 			}
 			rs.followed[key] = true
-			rs.follow(ctx, parseChat(v.ID), agreed)
+			rs.follow(ctx, s.ID, agreed)
 		}
 	}
 }
 
 // hadMailboxAtPredecessor reports whether a chat lists a lost keeper at a server's origin, and has its mailbox there.
-func hadMailboxAtPredecessor(v demes.ChatView, h *home) bool {
-	lost := replacedBy(v, h.Keeper, h.Origin)
-	isInUse := func(m demes.MemberView) bool { return m.Server != nil && m.Server.InUse }
-	if joined := findKeeper(v, h.Keeper); joined != nil && isInUse(*joined) {
+func hadMailboxAtPredecessor(s *summary.Chat, h *home) bool {
+	lost := replacedBy(s, h.keeper, h.Origin)
+	if joined := s.Find(h.keeper); joined != nil && joined.IsServerInUse() {
 		return len(lost) > 0
 	}
-	return slices.ContainsFunc(lost, isInUse)
+	return slices.ContainsFunc(lost, summary.Member.IsServerInUse)
 }
 
 // replacedBy returns a chat's offline keepers that had the origin of another.
-func replacedBy(v demes.ChatView, keeper, origin string) (lost []demes.MemberView) {
-	for _, m := range v.Members {
+func replacedBy(s *summary.Chat, keeper demes.DeviceID, origin string) (lost []summary.Member) {
+	for _, m := range s.Members {
 		hasOrigin := m.Server != nil && m.Server.Origin == origin
-		isAnotherOffline := m.Device != keeper && !m.Online
+		isAnotherOffline := m.Device != keeper && !m.IsOnline
 		if m.ReplacedBy == keeper || hasOrigin && isAnotherOffline {
 			lost = append(lost, m)
 		}

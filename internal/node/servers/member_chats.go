@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/summary"
 	"github.com/demes-chat/demes/internal/courier"
 	"github.com/demes-chat/demes/internal/node/ops"
 	"github.com/demes-chat/demes/internal/node/runner"
@@ -46,15 +48,25 @@ type MemberChats struct {
 // NewMemberChats returns a MemberChats with the given dependencies.
 func NewMemberChats(cfg MemberChatsConfig) *MemberChats { return &MemberChats{cfg: cfg} }
 
-func (mc *MemberChats) Views() (all []demes.ChatView) {
+func (mc *MemberChats) Summaries() (all []*summary.Chat) {
 	for _, r := range mc.cfg.Chats.All() {
-		v := r.Feed.Last()
-		isIn := v.Phase == demes.PhaseLive || v.Phase == demes.PhaseLobby
-		if isIn && v.Request == nil {
-			all = append(all, v)
+		if s := r.Summary(); s.IsIn() && !s.IsRequest {
+			all = append(all, s)
 		}
 	}
 	return all
+}
+
+func (mc *MemberChats) Summary(ctx context.Context, id demes.ChatID) (*summary.Chat, error) {
+	s, err := mc.cfg.Chats.Read(ctx, id, func(_ *runner.Runner, c *chat.Chat) (*summary.Chat, error) { return c.Summary(), nil })
+	return cmp.Or(s, &summary.Chat{ID: id}), err
+}
+
+func (mc *MemberChats) Title(id demes.ChatID) string {
+	if r := mc.cfg.Chats.Lookup(id); r != nil {
+		return r.Feed.Last().Title
+	}
+	return ""
 }
 
 func (mc *MemberChats) CheckMayChoose(ctx context.Context, id demes.ChatID) error {
@@ -85,10 +97,6 @@ func (mc *MemberChats) Use(ctx context.Context, id demes.ChatID, keeper demes.De
 func (mc *MemberChats) Ask(ctx context.Context, to wire.Target, request []byte) ([]byte, error) {
 	answer, _, err := mc.cfg.Network.Join(ctx, to, request)
 	return answer, err
-}
-
-func (mc *MemberChats) Chat(ctx context.Context, id demes.ChatID) (demes.ChatView, error) {
-	return mc.cfg.ChatOps.Chat(ctx, id)
 }
 
 func (mc *MemberChats) RemoveMember(ctx context.Context, id demes.ChatID, device demes.DeviceID) error {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/summary"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -46,9 +47,12 @@ var (
 
 // Chats gives Requests access to the member's chats.
 type Chats interface {
-	// Views returns the cached views of the chats that the user is in, oldest first.
-	Views() []demes.ChatView
-	Chat(ctx context.Context, id demes.ChatID) (demes.ChatView, error)
+	// Summaries returns the last summaries of the chats that the user is in, oldest first.
+	Summaries() []*summary.Chat
+	// Summary returns a current one. It is empty after an error.
+	Summary(ctx context.Context, id demes.ChatID) (*summary.Chat, error)
+	// Title returns the title that the user sees.
+	Title(demes.ChatID) string
 	// CheckMayChoose returns an error unless the user may choose a chat's server.
 	CheckMayChoose(ctx context.Context, id demes.ChatID) error
 	// KeeperLink returns a keeper's link: the old one if that is still open.
@@ -149,7 +153,7 @@ func (rs *Requests) Add(ctx context.Context, id demes.ChatID, text string) error
 	if err != nil {
 		return err
 	}
-	if v, _ := rs.cfg.Chats.Chat(ctx, id); text != "" && v.Successor != "" { // the left-out would be the server's people
+	if s, _ := rs.cfg.Chats.Summary(ctx, id); text != "" && s.Successor != "" { // the left-out would be the server's people
 		return errStartedAnew
 	}
 	var r *request
@@ -182,11 +186,11 @@ func (rs *Requests) allowedOrigins(ctx context.Context, id demes.ChatID) ([]stri
 	if refusal == nil {
 		return nil, nil
 	}
-	v, err := rs.cfg.Chats.Chat(ctx, id)
-	if err != nil || len(v.ReplaceableOrigins) == 0 {
+	s, err := rs.cfg.Chats.Summary(ctx, id)
+	if err != nil || len(s.ReplaceableOrigins) == 0 {
 		return nil, refusal
 	}
-	return v.ReplaceableOrigins, nil
+	return s.ReplaceableOrigins, nil
 }
 
 // checkMayAdd returns an error unless the user may add a server with an origin to a chat.
@@ -214,10 +218,10 @@ func (rs *Requests) begin(ctx context.Context, id demes.ChatID, r *request) erro
 // removeReplaced removes the keepers whose origin a server has taken over. That comes last, because browsers have no
 // links in a chat without a server.
 func (rs *Requests) removeReplaced(ctx context.Context, id demes.ChatID, r *request) error {
-	v, err := rs.cfg.Chats.Chat(ctx, id)
-	for _, lost := range v.Members {
-		if lost.ReplacedBy == r.Keeper.String() {
-			_ = rs.cfg.Chats.RemoveMember(ctx, id, parseDevice(lost.Device)) // if this user may not, an admin's device does
+	s, err := rs.cfg.Chats.Summary(ctx, id)
+	for _, lost := range s.Members {
+		if lost.ReplacedBy == r.Keeper {
+			_ = rs.cfg.Chats.RemoveMember(ctx, id, lost.Device) // if this user may not, an admin's device does
 		}
 	}
 	return err
@@ -357,11 +361,11 @@ func (rs *Requests) attempt(ctx context.Context, id demes.ChatID, r *request) (i
 
 // linkFor returns the keeper's link of a request. It replaces one that has expired or was cancelled unused.
 func (rs *Requests) linkFor(ctx context.Context, id demes.ChatID, r *request) (*wire.Link, error) {
-	v, err := rs.cfg.Chats.Chat(ctx, id)
+	s, err := rs.cfg.Chats.Summary(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	if r.Link != "" && findKeeper(v, r.Keeper.String()) != nil {
+	if r.Link != "" && findKeeper(s, r.Keeper) != nil {
 		return wire.GetLink(r.Link)
 	}
 	link, err := rs.cfg.Chats.KeeperLink(ctx, id, r.Link)
@@ -408,13 +412,13 @@ func (rs *Requests) awaitOffer(ctx context.Context, id demes.ChatID, keeper deme
 	defer cancel()
 	var failure error
 	for {
-		v, err := rs.cfg.Chats.Chat(ctx, id)
-		m := findKeeper(v, keeper.String())
+		s, err := rs.cfg.Chats.Summary(ctx, id)
+		m := findKeeper(s, keeper)
 		switch {
 		case m == nil:
-		case m.UnprovedOrigin != "": // a retry may still succeed
+		case m.HasFailedClaim: // a retry may still succeed
 			failure = errNotAtOrigin
-		case m.Online && m.Server != nil:
+		case m.IsOnline && m.Server != nil:
 			return m.Server, nil
 		}
 		if err != nil || !timing.Sleep(ctx, pollInterval) {
@@ -423,9 +427,9 @@ func (rs *Requests) awaitOffer(ctx context.Context, id demes.ChatID, keeper deme
 	}
 }
 
-func findKeeper(v demes.ChatView, device string) *demes.MemberView {
-	if at := slices.IndexFunc(v.Members, func(m demes.MemberView) bool { return m.Keeper && m.Device == device }); at >= 0 {
-		return &v.Members[at]
+func findKeeper(s *summary.Chat, d demes.DeviceID) *summary.Member {
+	if m := s.Find(d); m != nil && m.IsKeeper {
+		return m
 	}
 	return nil
 }

@@ -14,12 +14,8 @@ package servers
 
 import "github.com/demes-chat/demes"
 
+// parseChat reads a key of the stored requests or admissions.
 func parseChat(text string) demes.ChatID {
 	id, _ := demes.ParseChatID(text) // the node wrote it
-	return id
-}
-
-func parseDevice(text string) demes.DeviceID {
-	id, _ := demes.ParseDeviceID(text) // the node wrote it
 	return id
 }
