@@ -32,7 +32,7 @@ func (n *Node) openDrive() {
 	})
 }
 
-// completeDrive gives the drive the parts that it serves, which need the drive themselves.
+// completeDrive gives the drive the components that it serves, which need the drive themselves.
 func (n *Node) completeDrive() {
 	if n.drive == nil {
 		return

@@ -19,7 +19,7 @@ func (n *Node) openFeatures() {
 	n.Operations = n.mail.Operations()
 	n.Exports = export.New(export.Config{
 		Chats: chats, Store: n.store, Key: n.me.Key, Signers: n.signers, Now: n.now, Log: n.log,
-		Past: n, FindMessage: n.FindMessage, OpenFile: n.OpenFile,
+		Past: n.Imports, FindMessage: n.FindMessage, OpenFile: n.OpenFile,
 		RequestSignature: func(ctx context.Context, id demes.ChatID, d demes.DeviceID, part *wire.ConfirmAsk) (*wire.Confirmation, error) {
 			n.links.Await(ctx, d) // the request fails without a link
 			return n.drive.RequestConfirmation(ctx, id, d, part)

@@ -36,7 +36,7 @@ const (
 	maxRateLimiters = 256
 )
 
-// joinServer rate limits the requests of the join protocol, and passes each to the part that answers its kind. The client
+// joinServer rate limits the requests of the join protocol, and passes each to the component that answers its kind. The client
 // side is package join.
 type joinServer struct {
 	chats     *runner.Set

@@ -8,7 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// network is the transport. The parts get it before that is opened, and use it only afterwards.
+// network is the transport. The components get it before that is opened, and use it only afterwards.
 type network struct{ Transport }
 
 // These methods are declared here so that they can be taken as values before the transport is opened.

@@ -1,12 +1,9 @@
 package node
 
 import (
-	"context"
-
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/courier"
-	"github.com/demes-chat/demes/internal/node/rounds"
 	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/push/wake"
 	"github.com/demes-chat/demes/internal/view"
@@ -62,43 +59,3 @@ func (p *pushPart) Continue(c *chat.Chat) (again bool) {
 }
 
 func (p *pushPart) After(c *chat.Chat) { p.waking.Update(c) }
-
-// startRounds starts the periodic jobs.
-func (n *Node) startRounds() {
-	n.rounds.Start(rounds.Config{HandleMailed: n.handleMailed, OnOver: n.chats.WakeAll, Jobs: []func(context.Context){
-		n.serverRequests.Review,
-		n.mover.Review,
-		n.ResumeFoundings,
-		n.AdoptStrandedGuests,
-		n.sendOffers,
-		n.vacancies.OfferVacancies,
-		n.vacancies.MailVacancies,
-		n.ownChats.NotifyFollowers,
-		n.document.Syncer().Sync,
-		n.storeAccountFile,
-		n.SweepShelf,
-		func(context.Context) { n.chats.PurgeDeleted() },
-	}})
-}
-
-// handleMailed handles the frames that letters have brought. A block precedes the offers that it refuses. These precede
-// the prepared chats, whose review may evict the secrets that they need.
-func (n *Node) handleMailed(ctx context.Context) (isDone bool) {
-	hasDocuments := n.document.MergeMailed(ctx)
-	hasOffers := n.invitee.AcceptMailedOffers(ctx)
-	n.preparer.Review(ctx)
-	hasVacancies := n.vacancies.TakeMailedVacancies()
-	return hasDocuments && hasOffers && hasVacancies
-}
-
-func (n *Node) sendOffers(ctx context.Context) {
-	if err := n.offers.Send(ctx); err != nil {
-		n.log.Warn("an offer stays open", "err", err)
-	}
-}
-
-func (n *Node) storeAccountFile(ctx context.Context) {
-	if n.cfg.Server == nil && !n.revocations.Revokes(n.me) {
-		n.accountFile.Review(ctx)
-	}
-}

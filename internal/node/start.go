@@ -80,7 +80,7 @@ func (n *Node) load() (_ *resumeState, err error) {
 	if n.keeper, err = servers.OpenKeeper(n.store, n.cfg.Keeper, n.cfg.Server != nil); err != nil {
 		return nil, err
 	}
-	if err := n.openParts(); err != nil {
+	if err := n.openComponents(); err != nil {
 		return nil, err
 	}
 	reached, err := links.ReadAddresses(n.store, n.log)

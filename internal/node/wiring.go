@@ -25,10 +25,10 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Each part gets what its Config lists. A function literal stands for a part that is constructed later.
+// Each component gets what its Config lists. A function literal stands for one that is constructed later.
 
-// openParts constructs the node's parts, the lowest first. It does not start them.
-func (n *Node) openParts() error {
+// openComponents constructs the node's components, the lowest first. It does not start them.
+func (n *Node) openComponents() error {
 	n.openServices()
 	if err := n.openOps(); err != nil {
 		return err
@@ -89,7 +89,7 @@ func (n *Node) openOps() (err error) {
 	return nil
 }
 
-// openAdmission constructs the parts that let people and servers into chats.
+// openAdmission constructs what lets people and servers into chats.
 func (n *Node) openAdmission() (err error) {
 	n.Service, err = servers.OpenService(servers.ServiceConfig{
 		Me: n.me, Store: n.store, Chats: n.chats, Network: n.transport, Web: n.cfg.Server, Joins: n.startedJoins.Load,

@@ -12,7 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/view/live"
 )
 
-// openAccount constructs the parts of package account, and the components that they serve.
+// openAccount constructs the types of package account, and the components that they serve.
 func (n *Node) openAccount() {
 	publishAccount := func() { n.hub.Publish(demes.LiveEvent{Type: live.EventAccount}) }
 	n.Self = account.NewSelf(account.SelfConfig{

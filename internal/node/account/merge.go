@@ -88,7 +88,7 @@ func (doc *Document) mergePreferences(ctx context.Context, d *profile.Document, 
 		return d.StorePreferences(doc.cfg.Store, id)
 	}
 	_, err = doc.cfg.Chats.Read(ctx, id, func(r *runner.Runner, c *chat.Chat) (bool, error) {
-		if r.Feed.Hidden() {
+		if r.IsDeleted() {
 			return false, nil
 		}
 		r.InvalidateReconciled() // the other device may not have read the log as far

@@ -36,7 +36,7 @@ type preferencesCache struct {
 func (p *preferencesCache) After(c *chat.Chat) {
 	feed := p.r.Feed
 	version, isKnown := feed.PrefsVersion()
-	isOut := feed.Hidden() || c.Facts().Gone() || c.Facts().IsKeeper()
+	isOut := p.r.IsDeleted() || c.Facts().Gone() || c.Facts().IsKeeper()
 	if isOut || !isKnown {
 		p.shared.Store(nil)
 		return

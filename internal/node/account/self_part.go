@@ -15,8 +15,8 @@ import (
 // not keep the others from choosing a picture.
 const maxPortraitSkew = 24 * 3_600_000
 
-// Part returns the part that compares a chat's name and picture of the user with the profile's. The newer replaces the
-// other. So they reach all chats, also later ones, and through them the user's other devices (spec/contents.md#the-board).
+// Part returns the part that compares the user's name and picture in a chat with those in the profile. The newer
+// replaces the older. So they reach all chats, also later ones, and through them the user's other devices (spec/contents.md#the-board).
 func (s *Self) Part(*runner.Runner) runner.Part { return &selfPart{cfg: &s.cfg} }
 
 type selfPart struct {

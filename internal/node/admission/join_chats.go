@@ -45,7 +45,7 @@ func (e *JoinChats) IsMember(ctx context.Context, id demes.ChatID) bool {
 // IsListed reports whether a chat is in the user's list, also one that they have left.
 func (e *JoinChats) IsListed(id demes.ChatID) bool {
 	r := e.cfg.Chats.Runner(id)
-	return r != nil && !r.Feed.Hidden()
+	return r != nil && !r.IsDeleted()
 }
 
 // IsAlone reports whether this device is a member of an active chat but cut off from all other members, who may

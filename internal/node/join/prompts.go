@@ -24,7 +24,8 @@ var (
 	ErrPromptTooEarly = errors.New("this device cannot join a further chat now")
 )
 
-// Step names the step of joining a chat. A closed browser is woken for it once, whichever frame asks for it.
+// Step returns the name under which a push asks a device to join a chat. A closed browser is woken once for each name,
+// however many prompts have it.
 func Step(id demes.ChatID) string { return id.String() }
 
 // Refusal returns an encoded response that rejects a join request with the given code. Callers use one code for an

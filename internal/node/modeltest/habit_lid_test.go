@@ -10,7 +10,7 @@ import (
 )
 
 // lid suspends a node for days. Virtual time cannot stop the timers of one node, so its loops are parked where they
-// call the test: in the clock and the transport. The announcer calls neither, and idles on.
+// call the test: in the clock and the transport. The rounds call neither, and idle on.
 type lid struct {
 	closed  atomic.Pointer[suspension] // nil: it is open
 	sleptMs atomic.Int64

@@ -41,7 +41,7 @@ func (o *CallOps) HandleCallPresence(r *runner.Runner, c *chat.Chat, now demes.N
 // room returns the chat's members and key material for use in a voice or video call. It returns the zero Room
 // if this device may not take part in the chat's calls.
 func (o *CallOps) room(r *runner.Runner, c *chat.Chat) call.Room {
-	isLive := !r.Feed.Hidden() && c.Facts().Phase() == demes.PhaseLive
+	isLive := !r.IsDeleted() && c.Facts().Phase() == demes.PhaseLive
 	if !isLive || c.Facts().Gone() || c.Roster().IsBlocked() {
 		return call.Room{}
 	}

@@ -177,7 +177,7 @@ func (o *TraceOps) dialTrace(ctx context.Context, r *runner.Runner, to demes.Dev
 // rate limited.
 func (o *TraceOps) ServeTrace(from demes.DeviceID, id demes.ChatID, request *wire.JourneyAsk, with wire.Exchange) error {
 	r := o.cfg.Chats.Runner(id)
-	if r == nil || r.Feed.Hidden() {
+	if r == nil || r.IsDeleted() {
 		return wire.ErrInvalid
 	}
 	if !o.limiter.AllowRequest(from) {

@@ -17,7 +17,7 @@ func (cs *Set) BeginBackup(ctx context.Context, id demes.ChatID) (*backup.Chat, 
 	cs.entering.Lock()
 	defer cs.entering.Unlock()
 	r := cs.Runner(id)
-	if r == nil || r.Feed.Hidden() {
+	if r == nil || r.IsDeleted() {
 		return nil, nil
 	}
 	begun, err := r.Query(ctx, nil, func(c *chat.Chat) (*backup.Chat, error) {

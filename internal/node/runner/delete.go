@@ -100,7 +100,7 @@ func (r *Runner) isPurgeable() bool {
 // their members that this device has left.
 func (cs *Set) PurgeDeleted() {
 	for _, r := range cs.AllWithDeleted() {
-		if !r.Feed.Hidden() || !r.isPurgeable() {
+		if !r.IsDeleted() || !r.isPurgeable() {
 			continue
 		}
 		cs.entering.Lock()
@@ -120,7 +120,7 @@ func (cs *Set) purge(r *Runner) error {
 	r.halt()
 	if err := cs.storeTombstone(r.ID); err != nil {
 		stopped := brokenRunner(cs.shared, r.ID, err)
-		if r.Feed.Hidden() {
+		if r.IsDeleted() {
 			stopped.Feed.Hide()
 		}
 		cs.add(stopped)
@@ -160,7 +160,7 @@ func (cs *Set) IsDeleted(id demes.ChatID) bool {
 	cs.mu.RLock()
 	defer cs.mu.RUnlock()
 	if r := cs.all[id]; r != nil {
-		return r.Feed.Hidden()
+		return r.IsDeleted()
 	}
 	return cs.remnants[id]
 }

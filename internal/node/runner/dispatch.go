@@ -76,7 +76,8 @@ func (r *Runner) Post(do func(*chat.Chat, demes.Now) error) {
 // CloseAfterTurn closes a channel when the current turn has ended. Only the chat's goroutine may call it.
 func (r *Runner) CloseAfterTurn(ended chan struct{}) { r.afterTurn = append(r.afterTurn, ended) }
 
-// InvalidateReconciled has the state outside the log compared with the log again. Only the chat's goroutine may call it.
+// InvalidateReconciled makes the next turn reconcile the stored preferences and imports with the log.
+// Only the chat's goroutine may call it.
 func (r *Runner) InvalidateReconciled() { r.reconciler.Invalidate() }
 
 // With calls use with a chat's runner, and returns its result. If the runner exits and is replaced meanwhile, use is

@@ -14,7 +14,7 @@ import (
 // predicate.
 func (cs *Set) IsMemberAnd(ctx context.Context, id demes.ChatID, cond func(*chat.Chat) bool) bool {
 	r := cs.Runner(id)
-	if r == nil || r.Feed.Hidden() {
+	if r == nil || r.IsDeleted() {
 		return false
 	}
 	yes, err := r.Query(ctx, nil, func(c *chat.Chat) (bool, error) {
@@ -103,7 +103,7 @@ func (cs *Set) Adopt(ctx context.Context, id demes.ChatID, addresses []string) e
 	cs.entering.Lock()
 	defer cs.entering.Unlock()
 	r := cs.Runner(id)
-	if r == nil || r.Feed.Hidden() || r.stopped.Load() {
+	if r == nil || r.IsDeleted() || r.stopped.Load() {
 		return nil
 	}
 	next, err := r.Query(ctx, nil, func(c *chat.Chat) (*chat.Chat, error) {

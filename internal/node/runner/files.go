@@ -9,12 +9,12 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// The methods in this file are for the chat's goroutine, except ShowFiles.
-
 // MessagesWithFiles returns the ids of the messages that have files.
+// Only the chat's goroutine may call it.
 func (r *Runner) MessagesWithFiles() []demes.EventID { return slices.Collect(maps.Keys(r.files.known)) }
 
 // SharedImports returns the messages that share an import. If isComplete is false, the caller must call again.
+// Only the chat's goroutine may call it.
 func (r *Runner) SharedImports() (shared []demes.MessageView, isComplete bool, err error) {
 	return r.files.imports.list(func(event demes.EventID) (demes.MessageView, bool, error) { return r.Messages.Find(r.chat, event) })
 }
@@ -28,6 +28,7 @@ func (r *Runner) ShowFiles(message demes.EventID) {
 }
 
 // FileByID returns the descriptor of a file in the chat's messages, including its decryption key.
+// Only the chat's goroutine may call it.
 func (r *Runner) FileByID(id demes.Hash) (*wire.File, error) {
 	for event, files := range r.files.known {
 		if !slices.ContainsFunc(files, func(f sentFile) bool { return f.id == id }) {

@@ -13,19 +13,20 @@ import (
 type Part interface {
 	// Before precedes the input.
 	Before(c *chat.Chat, now demes.Now)
-	// Receive may take a frame that has come over a link. The chat gets those that no part takes.
+	// Receive may take a frame that has come over a link. Later parts and the chat then do not get it.
 	Receive(c *chat.Chat, now demes.Now, from demes.DeviceID, f *wire.Frame) (isTaken bool)
 	// Applied follows the input. hasChanges is whether an operation may have changed the chat.
 	Applied(c *chat.Chat, now demes.Now, hasChanges bool)
 	// Stored follows the output, and precedes the completion of the operations.
 	Stored(c *chat.Chat)
-	// Continue is called when no output is left. If it changes the chat, it returns true, and the turn begins again.
+	// Continue is called when no output is left. If it changes the chat, it returns true, and the turn begins again
+	// without the later parts.
 	Continue(c *chat.Chat) (again bool)
 	// After ends a turn.
 	After(c *chat.Chat)
 	// Summarized follows each new Runner.Summary.
 	Summarized(c *chat.Chat)
-	// Fail is called when an error stops the chat. Only Close follows.
+	// Fail is called when an error stops the chat. Only Fail and Close follow.
 	Fail()
 	// Close is called when the chat's goroutine exits.
 	Close()

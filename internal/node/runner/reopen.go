@@ -88,7 +88,7 @@ func (o *reopener) reopen(old *Runner) error {
 	cs := o.chats
 	cs.entering.Lock()
 	defer cs.entering.Unlock()
-	if cs.Runner(old.ID) != old || old.Feed.Hidden() {
+	if cs.Runner(old.ID) != old || old.IsDeleted() {
 		return nil
 	}
 	return cs.openStored(old.ID)

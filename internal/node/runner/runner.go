@@ -10,14 +10,14 @@
 //
 // Where to look:
 //
-//	a chat's goroutine       runner.go, part.go, output.go, timer.go, inbox.go, writer.go
-//	calling into it          dispatch.go, write.go, idempotency.go, backpressure.go
+//	a chat's goroutine       runner.go, part.go, output.go, timer.go, expiry.go, inbox.go, writer.go
+//	calling into it          dispatch.go, write.go, idempotency.go, backpressure.go, roles.go
 //	reading without waiting  summary.go
 //	all chats                set.go, gradual.go, close.go
 //	entering and deleting    enter.go, replace.go, delete.go, backup.go
-//	after a failure          reopen.go, expiry.go, problem.go
+//	after a failure          reopen.go, problem.go
 //	connections              contacts.go, former.go, visits.go
-//	the files of messages    sent_files.go, sent_imports.go, owed_files.go
+//	the files of messages    files.go, sent_files.go, sent_imports.go, owed_files.go
 //	traces and metrics       trace.go, flights.go, stats.go
 package runner
 
@@ -48,7 +48,7 @@ import (
 // methods, unless they say otherwise.
 type Runner struct {
 	ID demes.ChatID
-	// Feed and Messages build what the user sees. Other goroutines may call only Feed.Last and Feed.Hidden.
+	// Feed and Messages build what the user sees. Other goroutines may call only Feed.Last.
 	Feed     *view.Feed
 	Messages view.Messages
 
@@ -195,6 +195,9 @@ func (r *Runner) stop() { r.quitOnce.Do(func() { close(r.quit) }) }
 
 // Done returns a channel that is closed when the chat's goroutine has exited.
 func (r *Runner) Done() <-chan struct{} { return r.done }
+
+// IsDeleted reports whether the user has deleted the chat. It may still run, to tell the members.
+func (r *Runner) IsDeleted() bool { return r.Feed.Hidden() }
 
 // IsStopped reports whether an error has stopped the chat.
 func (r *Runner) IsStopped() bool { return r.stopped.Load() }

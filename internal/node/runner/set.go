@@ -208,7 +208,7 @@ func (cs *Set) Find(id demes.ChatID) (*Runner, error) {
 	if cs.closing {
 		return nil, demes.ShuttingDown()
 	}
-	if r := cs.all[id]; r != nil && !r.Feed.Hidden() {
+	if r := cs.all[id]; r != nil && !r.IsDeleted() {
 		return r, nil
 	}
 	if returning, err := cs.cfg.Returns.Has(id); err != nil {
@@ -226,7 +226,7 @@ func (cs *Set) All() []*Runner { return withoutDeleted(cs.AllWithDeleted()) }
 func (cs *Set) Shown() []*Runner { return withoutDeleted(cs.listed()) }
 
 func withoutDeleted(all []*Runner) []*Runner {
-	return slices.DeleteFunc(all, func(r *Runner) bool { return r.Feed.Hidden() })
+	return slices.DeleteFunc(all, func(r *Runner) bool { return r.IsDeleted() })
 }
 
 // AllWithDeleted returns every chat's runner (event loop), oldest first. It includes deleted chats, which keep running

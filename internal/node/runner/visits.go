@@ -144,7 +144,7 @@ func (v *visits) applyResponse(r *Runner, from demes.DeviceID, answer *wire.Join
 	if err != nil || next == nil {
 		return err
 	}
-	if v.chats.Runner(r.ID) != r || r.Feed.Hidden() {
+	if v.chats.Runner(r.ID) != r || r.IsDeleted() {
 		return errors.New("the chat was deleted or entered meanwhile")
 	}
 	return v.chats.replace(context.WithoutCancel(v.ctx), r, next, true)

@@ -33,7 +33,7 @@ func (k *keptChats) ChatsOf(ctx context.Context, d demes.DeviceID) (ids []demes.
 
 func (k *keptChats) Serves(id demes.ChatID) bool {
 	r := k.cfg.Chats.Runner(id)
-	return r != nil && !r.Feed.Hidden() && r.Summary().IsIn()
+	return r != nil && !r.IsDeleted() && r.Summary().IsIn()
 }
 
 func (k *keptChats) Release(ctx context.Context, id demes.ChatID) bool {
@@ -49,7 +49,7 @@ func (k *keptChats) Release(ctx context.Context, id demes.ChatID) bool {
 
 func (k *keptChats) IsDeleted(id demes.ChatID) bool {
 	r := k.cfg.Chats.Runner(id)
-	return r != nil && r.Feed.Hidden()
+	return r != nil && r.IsDeleted()
 }
 
 func (k *keptChats) Join(ctx context.Context, from demes.DeviceID, link *wire.Link) error {

@@ -1,6 +1,8 @@
 // Package servers adds a server to a chat at a member's request (spec/server.md#adding-a-server). The member dials and
 // sends a keeper's link, and the server joins over that connection.
 //
+// Service is the server's side. It connects the web server with the chats.
+//
 // A home chat is one that the operator has given to the server, by a keeper's link or a setup link. Its members are
 // the server's people. A brought chat is one that they have added.
 //
@@ -8,7 +10,7 @@
 //	requests.go      the member's side: asking until the chat uses the server
 //	home.go          the user's consent for new chats, and following a replacement
 //	member_chats.go  the chats, for those two
-//	service.go       Service, which connects a keeper's web server with its chats; with service_part.go, home_chats.go and shelf.go
+//	service.go       Service, with web.go, service_part.go, home_chats.go, kept_chats.go and shelf.go
 //	role.go          whether a profile is a keeper
 package servers
 
