@@ -62,7 +62,7 @@ func isCalledByChatLoop() bool {
 	for {
 		frame, more := frames.Next()
 		if !more || !strings.Contains(frame.Function, "/modeltest.") {
-			return strings.HasSuffix(frame.Function, "(*runner).nextWakeup")
+			return strings.HasSuffix(frame.Function, "(*Runner).nextWakeup")
 		}
 	}
 }
