@@ -47,10 +47,8 @@ type anewPlan struct {
 // copyOld gives a new chat what it takes over from the one that it replaces. It skips what is done already.
 func (f *Founder) copyOld(ctx context.Context, id demes.ChatID, fresh demes.ChatView, plan *anewPlan) error {
 	var picture []byte
-	var oldSummary *summary.Chat
 	old, err := f.cfg.Chats.Read(ctx, plan.Old, func(r *runner.Runner, c *chat.Chat) (demes.ChatView, error) {
 		v := r.Feed.Build(c)
-		oldSummary = r.Summary()
 		if v.Picture != "" {
 			picture = c.Views().Provisional().Picture(v.Picture)
 		}
@@ -63,7 +61,7 @@ func (f *Founder) copyOld(ctx context.Context, id demes.ChatID, fresh demes.Chat
 		return err
 	}
 	return inOrder(
-		func() error { return f.cfg.ServerRequests.AddLike(ctx, id, oldSummary) },
+		func() error { return f.cfg.ServerRequests.AddLike(ctx, id, plan.Old) },
 		func() error { return f.cfg.Relays.inheritFrom(ctx, id, plan.Old) },
 		func() error { return f.sendFirst(ctx, id, plan.Text) }, // before a timer is set
 		func() error { return f.copySettings(ctx, id, anew.Settings(old.Settings, fresh.Settings)) },

@@ -195,7 +195,7 @@ func TestTheLeftOutBringNoChatsOnceTheHomeChatHasMoved(t *testing.T) {
 		brings := func(p *phone) (isTaken bool) {
 			f.visit(p, func() {
 				chat := f.chatID(p.FoundLive(ctx, "Geese"))
-				f.must(p.ServerRequests().AddLike(ctx, chat, p.view()))
+				f.must(p.ServerRequests().AddLike(ctx, chat, f.chat))
 				f.pass(phoneVisit)
 				_, err := f.server.Chat(ctx, chat)
 				isTaken = err == nil

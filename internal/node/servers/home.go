@@ -159,7 +159,11 @@ func (rs *Requests) AddToNew(ctx context.Context, id demes.ChatID) (homeChat dem
 }
 
 // AddLike adds the server that another chat uses, if any, to a chat that the user has just founded. It waits like AddToNew.
-func (rs *Requests) AddLike(ctx context.Context, id demes.ChatID, other *summary.Chat) error {
+func (rs *Requests) AddLike(ctx context.Context, id, otherID demes.ChatID) error {
+	other, err := rs.cfg.Chats.Summary(ctx, otherID)
+	if err != nil {
+		return err
+	}
 	var server *summary.Member
 	for _, m := range other.Members {
 		if m.IsServerInUse() && (server == nil || m.IsOnline) { // a lost server may still be listed beside its replacement
