@@ -71,7 +71,12 @@ func (r *Rounds) IsOver(round uint64) bool { return r.finished.Load() >= round }
 func (r *Rounds) run(ctx context.Context, cfg Config) {
 	timer := time.NewTimer(timing.Until(interval))
 	defer timer.Stop()
-	isRunning := make([]atomic.Bool, len(cfg.Jobs))
+	var workers []*worker
+	for _, job := range cfg.Jobs {
+		w := newWorker()
+		workers = append(workers, w)
+		r.running.Go(func() { w.run(ctx, job) })
+	}
 	for hurryUntil := time.Now(); ; {
 		select {
 		case <-ctx.Done():
@@ -82,8 +87,8 @@ func (r *Rounds) run(ctx context.Context, cfg Config) {
 		}
 		round := r.requested.Load()
 		isDone := cfg.HandleMailed(ctx)
-		for i, job := range cfg.Jobs {
-			r.runJob(ctx, job, &isRunning[i])
+		for _, w := range workers {
+			w.takeTurn(ctx)
 		}
 		if isDone && r.finished.Swap(round) != round {
 			cfg.OnOver()
@@ -96,16 +101,48 @@ func (r *Rounds) run(ctx context.Context, cfg Config) {
 	}
 }
 
-// runJob starts a job unless it still runs, and waits for it up to turnTimeout.
-func (r *Rounds) runJob(ctx context.Context, job func(context.Context), isRunning *atomic.Bool) {
-	if ctx.Err() != nil || !isRunning.CompareAndSwap(false, true) {
-		return
+// worker is the goroutine of one job.
+type worker struct {
+	start, done chan struct{}
+
+	// Only the goroutine of the rounds uses these.
+	timeout *time.Timer
+	isBusy  bool // done has not been received since the last start
+}
+
+func newWorker() *worker {
+	return &worker{start: make(chan struct{}, 1), done: make(chan struct{}, 1), timeout: time.NewTimer(turnTimeout)}
+}
+
+func (w *worker) run(ctx context.Context, job func(context.Context)) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-w.start:
+			job(ctx)
+			w.done <- struct{}{}
+		}
 	}
-	turn, endTurn := context.WithTimeout(ctx, turnTimeout)
-	r.running.Go(func() {
-		defer endTurn()
-		defer isRunning.Store(false)
-		job(ctx)
-	})
-	<-turn.Done()
+}
+
+// takeTurn starts the job unless it still runs, and waits for it up to turnTimeout.
+func (w *worker) takeTurn(ctx context.Context) {
+	if w.isBusy {
+		select {
+		case <-w.done:
+		default:
+			return
+		}
+	}
+	w.isBusy = true
+	w.start <- struct{}{}
+	w.timeout.Reset(turnTimeout)
+	defer w.timeout.Stop()
+	select {
+	case <-w.done:
+		w.isBusy = false
+	case <-w.timeout.C:
+	case <-ctx.Done():
+	}
 }
