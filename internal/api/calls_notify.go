@@ -53,7 +53,7 @@ func (s *Server) offerToNotify(ctx context.Context, _ *node.Node, in *offerInput
 	if _, err := route.ChatID(b.Chat); err != nil {
 		return nil, err
 	}
-	chosen := s.chooser.Answer(ctx, notify.Place{Run: b.Run, Seq: b.Seq}, notify.Offer{Screen: b.Screen, Can: b.Can})
+	chosen := s.chooser.Answer(ctx, notify.StreamID{Run: b.Run, Seq: b.Seq}, notify.Offer{Screen: b.Screen, Can: b.Can})
 	if chosen && b.Screen == "" && b.Can != notify.Unable {
 		s.markShownLocally(b.Chat, b.Seq)
 	}
@@ -63,7 +63,7 @@ func (s *Server) offerToNotify(ctx context.Context, _ *node.Node, in *offerInput
 // NotifyBySystem calls show for a notify event, unless a browser tab on this computer notifies the user. With
 // Config.SystemNotifies, it must be called for every notify event. If unseen is set, no tab is asked.
 func (s *Server) NotifyBySystem(ctx context.Context, event demes.LiveEvent, unseen bool, show func() (shown bool)) {
-	if s.chooser.NotifySystem(ctx, notify.Place{Run: event.Run, Seq: event.Seq}, unseen, show) {
+	if s.chooser.NotifySystem(ctx, notify.StreamID{Run: event.Run, Seq: event.Seq}, unseen, show) {
 		s.markShownLocally(event.Chat, event.Seq)
 	}
 }

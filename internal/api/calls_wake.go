@@ -53,7 +53,7 @@ type previewsInput struct {
 }
 
 func setPreviews(ctx context.Context, n *node.Node, in *previewsInput) (*route.Answer[demes.WakeView], error) {
-	if err := n.Wake().SetPreviews(in.Body.On, in.Body.Key); err != nil {
+	if err := n.Wake().SetExcerpts(in.Body.On, in.Body.Key); err != nil {
 		return nil, err
 	}
 	return getWake(ctx, n, nil)
@@ -65,6 +65,6 @@ type PreviewAuthors struct {
 }
 
 func getPreviewAuthors(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[PreviewAuthors], error) {
-	authors, err := n.PreviewAuthors(ctx, in.ChatID())
+	authors, err := n.ExcerptAuthors(ctx, in.ChatID())
 	return route.Answered(PreviewAuthors{authors}, err)
 }

@@ -220,7 +220,7 @@ func (c *Chat) saveForkProof(e *demes.Event) {
 }
 
 // rollBack truncates the committed log to the given index and restores the state at that index. The removed events
-// become pending, so that they can be committed again (spec/log.md#moving).
+// become pending, so that they can be committed again (spec/log.md#switching-lines).
 func (c *Chat) rollBack(to uint64) error {
 	back, err := c.snapshots.StateAt(to)
 	if err != nil {

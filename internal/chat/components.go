@@ -69,13 +69,13 @@ type Chat struct {
 	servers     *server.Offers
 	announcer   *server.Announcer
 	pushes      *push.Pushes
-	pushNotes   *push.PushNotes
+	pushMemos   *push.Memos
 	fanout      *fanout.Fanout
 
 	links        *Links
 	hostWatch    *hostWatch
 	signer       *signer
-	mover        *mover
+	lineSwitcher *lineSwitcher
 	upgrader     *upgrader
 	rosterFiller *rosterFiller
 	readSync     *readSync
@@ -83,7 +83,7 @@ type Chat struct {
 
 	deletedAt int64                  // Unix ms when the user deleted the chat; 0: it is not deleted
 	rebuiltAt session.PerPeer[int64] // Mono ms when each member was last sent an earlier state
-	pollAt    int64                  // Mono ms when a pending leave or move is next polled
+	pollAt    int64                  // Mono ms when a pending leave or switch of lines is next polled
 	storeNow  bool                   // the next output must not defer its batch
 }
 
@@ -124,7 +124,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	})
 	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)
 	c.pushes = push.NewPushes(c.facts, c.roster, c.peers, c.out)
-	c.pushNotes = push.NewPushNotes(c.facts, c.roster, c.peers, c.out, c.servers, c.mailbox)
+	c.pushMemos = push.NewMemos(c.facts, c.roster, c.peers, c.out, c.servers, c.mailbox)
 	c.announcer = server.NewAnnouncer(c.facts, c.roster, c.peers, c.pushes)
 	c.fanout = fanout.New(c.facts, c.peers, c.hosts, func(host demes.DeviceID, f *wire.Frame) error { return c.Step(c.facts.Now(), host, f) })
 	c.links = &Links{
@@ -140,7 +140,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 		facts: c.facts, peers: c.peers, hosts: c.hosts, out: c.out,
 		outbox: c.outbox, keys: c.keys, contents: c.contents, membership: c.membership, recovery: c.recovery, replication: c.replication, onAccepted: c.onAccepted,
 	}
-	c.mover = &mover{
+	c.lineSwitcher = &lineSwitcher{
 		facts: c.facts, peers: c.peers, hosts: c.hosts, status: c.status, out: c.out,
 		contents: c.contents, hosting: c.hosting, voting: c.voting, recovery: c.recovery, audit: c.audit, replication: c.replication, snapshots: c.snapshots, rollBack: c.rollBack,
 		proofs: c.proofs, gate: c.gate,
@@ -222,7 +222,7 @@ func (c *Chat) Servers() *server.Offers { return c.servers }
 // ProveServer records that an origin has answered for a keeper, whose offer then counts.
 func (c *Chat) ProveServer(keeper demes.DeviceID, origin string) {
 	if offer := c.servers.Prove(keeper, origin); offer != nil {
-		c.pushNotes.Step(keeper, offer)
+		c.pushMemos.Step(keeper, offer)
 	}
 }
 

@@ -269,7 +269,7 @@ func TestALineThatNobodyCanEnter(t *testing.T) {
 	if err := liar.tells(by, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}}}}); err != nil {
 		t.Fatal(err)
 	}
-	by.chat.recovery.StartMove(lines.LineNumber(raw), rollback.Permit{})
+	by.chat.recovery.StartSwitch(lines.LineNumber(raw), rollback.Permit{})
 	r.run(1_000)
 	if by.chat.facts.FatalError() != nil || by.chat.facts.State().Head.Line != line {
 		t.Errorf("it is in line %d, want %d; trouble: %v", by.chat.facts.State().Head.Line, line, by.chat.facts.FatalError())
@@ -286,12 +286,12 @@ func TestAMoveInVainEnds(t *testing.T) {
 	if err := r.guests[1].tells(by, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}}}}); err != nil {
 		t.Fatal(err)
 	}
-	by.chat.recovery.StartMove(lines.LineNumber(raw), rollback.Permit{})
+	by.chat.recovery.StartSwitch(lines.LineNumber(raw), rollback.Permit{})
 	r.run(1_000)
-	if !by.chat.facts.Moving() {
+	if !by.chat.facts.IsSwitchingLine() {
 		t.Fatal("it does not wait for the log")
 	}
-	if !r.until(recovery.AttemptTimeout, func() bool { return !by.chat.facts.Moving() }) {
+	if !r.until(recovery.AttemptTimeout, func() bool { return !by.chat.facts.IsSwitchingLine() }) {
 		t.Error("it waits for ever")
 	}
 }

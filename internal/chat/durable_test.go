@@ -180,7 +180,7 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.facts.Lines().Add(begun) // this device goes to a line that begins at the end
-	c.recovery.StartMove(begun.Line, rollback.Permit{})
+	c.recovery.StartSwitch(begun.Line, rollback.Permit{})
 	c.owner.Connect(from)
 	at := c.facts.State().Head.Index + 1
 	serve := func(lie bool) (taken int, most int) {
@@ -238,7 +238,7 @@ func TestWhoWentAnotherWayIsNotAskedAllTheTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.facts.Lines().Add(begun)
-	c.recovery.StartMove(begun.Line, rollback.Permit{})
+	c.recovery.StartSwitch(begun.Line, rollback.Permit{})
 	c.owner.Connect(from)
 	const elsewhere = 77
 	asked, at := 0, c.facts.State().Head.Index+1

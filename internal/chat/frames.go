@@ -92,7 +92,7 @@ var frameKinds = map[reflect.Type]frameKind{
 	}},
 	reflect.TypeFor[*wire.Frame_Handover](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
 		if g := c.hosts.Raft().Group(); g != nil {
-			return g.HandleHandoverNote(c.facts.Now(), from, f.GetHandover())
+			return g.HandleHandover(c.facts.Now(), from, f.GetHandover())
 		}
 		return nil
 	}},
@@ -168,7 +168,7 @@ var frameKinds = map[reflect.Type]frameKind{
 		return c.contents.Fetcher().StepRevealAsk(from, f.GetRevealAsk())
 	}},
 	reflect.TypeFor[*wire.Frame_Revealed](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
-		c.membership.HandleRemovalNotes(f.GetRevealed().GetRemovals())
+		c.membership.HandleRemovalProofs(f.GetRevealed().GetRemovals())
 		return c.contents.Fetcher().StepRevealed(from, f.GetRevealed())
 	}},
 	reflect.TypeFor[*wire.Frame_DeletionsAsk](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
@@ -184,7 +184,7 @@ var frameKinds = map[reflect.Type]frameKind{
 	reflect.TypeFor[*wire.Frame_Server](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
 		counts, err := c.servers.Step(from, f.GetServer())
 		if counts {
-			c.pushNotes.Step(from, f.GetServer())
+			c.pushMemos.Step(from, f.GetServer())
 		}
 		return err
 	}},
@@ -193,7 +193,7 @@ var frameKinds = map[reflect.Type]frameKind{
 	reflect.TypeFor[*wire.Frame_Realtime]():     {},
 	reflect.TypeFor[*wire.Frame_Hint]():         {},
 	reflect.TypeFor[*wire.Frame_Offer]():        {},
-	reflect.TypeFor[*wire.Frame_Place]():        {},
+	reflect.TypeFor[*wire.Frame_Vacancy]():      {},
 	reflect.TypeFor[*wire.Frame_Prepared]():     {},
 	reflect.TypeFor[*wire.Frame_PreparedJoin](): {},
 	reflect.TypeFor[*wire.Frame_Ways]():         {},

@@ -63,7 +63,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	c.changes.Inherit(saved.Values, keep)
 	c.servers.Restore(saved.Values)
 	c.pushes.Restore(saved.Values)
-	c.pushNotes.Restore(saved.Values)
+	c.pushMemos.Restore(saved.Values)
 	c.elections.Restore(saved.Values)
 	c.elections.Unsettle(keep)
 	c.metadata.Inherit(saved.Values, keep)

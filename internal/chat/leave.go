@@ -85,13 +85,13 @@ func (c *Chat) LeavingNow() bool {
 	return leaves && !c.facts.Gone() && len(c.peers.ConnectedMembers()) > 0
 }
 
-// departureFor returns the events that have taken this device out of the chat, if a member's card still lists it.
-func departureFor(c *Chat, visitor demes.DeviceID, card *wire.Card) []*wire.Event {
+// departureFor returns the events that have taken this device out of the chat, if a member's advert still lists it.
+func departureFor(c *Chat, visitor demes.DeviceID, advert *wire.Advert) []*wire.Event {
 	isMember := c.facts.State().IsMember(visitor) && !c.roster.IsOut(visitor)
-	if !c.facts.Gone() || !isMember || !card.GetKnows() {
+	if !c.facts.Gone() || !isMember || !advert.GetKnows() {
 		return nil
 	}
-	return replication.Departure(c.facts, visitor, wire.GetHead(card.GetHead()))
+	return replication.Departure(c.facts, visitor, wire.GetHead(advert.GetHead()))
 }
 
 // acceptDeparture accepts the events with which a member has answered a visit, as if it had sent them in a frame.

@@ -10,7 +10,7 @@ import (
 // request until it is refused or admitted (spec/members.md#joining).
 func (c *Chat) HandleJoinRequest(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
 	answer := c.answerJoin(now, from, address, ask)
-	answer.Departure = departureFor(c, from, ask.GetCard())
+	answer.Departure = departureFor(c, from, ask.GetAdvert())
 	c.stageCommit()
 	return answer
 }
@@ -18,16 +18,16 @@ func (c *Chat) HandleJoinRequest(now demes.Now, from demes.DeviceID, address str
 func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
 	c.At(now)
 	answer := &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
-	// If the request includes a card (a summary of the sender's chat state), the response includes this device's card.
-	card := c.recovery.HandleCard(from, ask.GetCard())
+	// If the request includes an advert (a summary of the sender's chat state), the response includes this device's advert.
+	advert := c.recovery.HandleAdvert(from, ask.GetAdvert())
 	if ask.GetRequest() != nil {
 		answer = c.membership.JoinServer().HandleJoin(from, address, ask)
 	}
-	answer.Card = card
+	answer.Advert = advert
 	if base := answer.GetBase(); base != nil && c.facts.State().IsMember(from) {
-		mayHaveGap := card != nil || c.skipsEntries(base, from)
-		if c.leavesWelcomeToOthers(from) || mayHaveGap && !c.closeGap(base, from, wire.GetHead(ask.GetCard().GetHead())) {
-			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Card: card}
+		mayHaveGap := advert != nil || c.skipsEntries(base, from)
+		if c.leavesWelcomeToOthers(from) || mayHaveGap && !c.closeGap(base, from, wire.GetHead(ask.GetAdvert().GetHead())) {
+			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Advert: advert}
 		}
 		base.Board, base.Mailboxes = c.metadata.Proofs(), c.mailbox.Boxes().ForBase(base.GetState().GetIndex())
 		base.Title, base.Read = c.metadata.Title().Wire(), c.reads.ReadBy(from)

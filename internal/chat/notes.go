@@ -7,7 +7,7 @@ import (
 )
 
 // NotesNonce returns the MLS group ID for a new notes-to-self chat. It embeds a hash of the account in the given
-// random bytes, so that the account's devices can recognize the chat (spec/members.md#notes).
+// random bytes, so that the account's devices can recognize the chat (spec/members.md#notes-to-self).
 func NotesNonce(random [16]byte, account demes.AccountID) [16]byte {
 	// Keep the first half of the random bytes, and replace the rest with a hash.
 	mark := demes.Sum([]byte("demes notes v1"), account[:], random[:8])

@@ -138,7 +138,7 @@ func (c *Chat) readValues(values journal.Values) error {
 	c.elections.Restore(values)
 	c.servers.Restore(values)
 	c.pushes.Restore(values)
-	c.pushNotes.Restore(values)
+	c.pushMemos.Restore(values)
 	c.outbox.ReadMarks().RestoreRead(values)
 	c.outbox.RestoreSent(values)
 	c.outbox.RestoreCopied(values)

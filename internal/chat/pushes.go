@@ -15,8 +15,8 @@ import (
 // Pushes returns the pushes that this device sends as the chat's server.
 func (c *Chat) Pushes() *push.Pushes { return c.pushes }
 
-// PushNotes returns what this member tells the chat's server about pushes.
-func (c *Chat) PushNotes() *push.PushNotes { return c.pushNotes }
+// PushMemos returns what this member tells the chat's server about pushes.
+func (c *Chat) PushMemos() *push.Memos { return c.pushMemos }
 
 // PushBoxes returns the secrets of the boxes that a server reads. An invite's box counts before the invite has settled,
 // which takes a voter, and after it is used up, because its guest may ask again.
@@ -27,19 +27,19 @@ func (c *Chat) PushBoxes() []demes.Hash {
 	return c.pushes.Boxes(maps.Keys(invites))
 }
 
-// HandlePushBox handles a note from one of the PushBoxes.
-func (c *Chat) HandlePushBox(box demes.Hash, note []byte) {
+// HandlePushBox handles a memo from one of the PushBoxes.
+func (c *Chat) HandlePushBox(box demes.Hash, memo []byte) {
 	if from, isMember := c.pushes.OwnerOf(box); isMember {
-		c.pushes.Step(from, note)
+		c.pushes.Step(from, memo)
 		return
 	}
-	letter, from, err := wire.OpenLetter(note, c.facts.ChatID())
+	letter, from, err := wire.OpenLetter(memo, c.facts.ChatID())
 	switch {
 	case err != nil:
 	case letter.GetJoin() != nil:
 		recordGuest(c, from, box, letter)
-	case letter.GetGuestNote() != nil:
-		c.pushes.StepGuestNote(from, letter.GetGuestNote())
+	case letter.GetGuestMemo() != nil:
+		c.pushes.StepGuestMemo(from, letter.GetGuestMemo())
 	case len(letter.GetEnclosures()) > 0:
 		c.pushes.StepAnswer(from, wire.HashOf(letter.GetEnclosures()[0].GetKeyHash()), !letter.GetMore())
 	}
@@ -120,10 +120,10 @@ func recordForPushes(c *Chat, e *demes.Event) {
 	case e == nil:
 	case e.Kind == demes.KindMessage:
 		c.pushes.AddMessage(e.ID)
-		c.pushNotes.AddMessage(e.ID)
+		c.pushMemos.AddMessage(e.ID)
 	case e.Kind == demes.KindAmend && e.ID.Device == c.facts.Self():
 		if amend := wire.AmendIn(e.Plain); amend.GetDelete() && amend.GetBoard() == nil {
-			c.pushNotes.AddDeletion(e.ID.Seq, wire.GetRef(amend.GetTarget()))
+			c.pushMemos.AddDeletion(e.ID.Seq, wire.GetRef(amend.GetTarget()))
 		}
 	}
 }
@@ -178,8 +178,8 @@ func awaitedVoters(c *Chat) push.Awaited {
 	return push.Awaited{Voters: voters, IsForJoin: isForJoin}
 }
 
-// PreviewAuthors returns the devices whose previews this browser may show, each with the last event that it has of them.
-func (c *Chat) PreviewAuthors() map[string]uint64 {
+// ExcerptAuthors returns the devices whose excerpts this browser may show, each with the last event that it has of them.
+func (c *Chat) ExcerptAuthors() map[string]uint64 {
 	authors := map[string]uint64{}
 	for d := range c.facts.State().Members {
 		if !c.roster.IsMine(d) && !c.roster.IsOut(d) && c.contents.Standing(d).Allows(policy.Alert) {

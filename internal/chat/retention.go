@@ -134,7 +134,7 @@ func sizeOf(entry journal.Entry) int {
 // prune deletes the log entries that this keeper (storage-only peer) no longer needs to retain.
 func (h *retention) prune() {
 	h.pruneAt = h.facts.Now().Mono + PruneInterval
-	if h.facts.Moving() || !h.facts.IsDurable() {
+	if h.facts.IsSwitchingLine() || !h.facts.IsDurable() {
 		h.pruneAt = h.facts.Now().Mono + pruneRetryDelay
 		return
 	}

@@ -18,7 +18,7 @@ func (sg *signer) unblock() {
 	if !sg.recovery.IsHostSlow() || len(own) == 0 {
 		return
 	}
-	if sg.facts.Moving() || sg.facts.Pending().DependenciesHeld(sg.facts.State(), own[0].After) {
+	if sg.facts.IsSwitchingLine() || sg.facts.Pending().DependenciesHeld(sg.facts.State(), own[0].After) {
 		return
 	}
 	var entries []journal.Entry

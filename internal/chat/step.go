@@ -165,7 +165,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	p := c.peers.Peer(from)
 	c.checkForOldCopy(from, m)
 	c.peers.Attendance().RecordSeen(from, c.facts.Now().Wall)
-	c.membership.HandleRemovalNotes(m.GetRemovals())
+	c.membership.HandleRemovalProofs(m.GetRemovals())
 	p.RecordHead(wire.GetHead(m.GetHead()))
 	p.RecordLostVote(m.GetSeatless())
 	c.keys.RecordHave(from, m)

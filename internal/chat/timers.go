@@ -62,7 +62,7 @@ var memberTimers = []timer{
 	{at: func(c *Chat) int64 { return c.links.watch.Due() }},
 	{at: func(c *Chat) int64 { return c.replication.RelayAt() }},
 	{at: func(c *Chat) int64 { return c.fanout.Deadline() }},
-	{at: moveAt},
+	{at: lineSwitchAt},
 	{at: noHostAt},
 	{at: func(c *Chat) int64 { return c.membership.AddAt() }},
 	{at: func(c *Chat) int64 { return c.hosting.StatusAt() }},
@@ -77,7 +77,7 @@ var memberTimers = []timer{
 	{at: func(c *Chat) int64 { return c.history.Deadline() }},
 	{at: func(c *Chat) int64 { return c.mailbox.Deadline() }},
 	{at: func(c *Chat) int64 { return c.pushes.Deadline() }},
-	{at: func(c *Chat) int64 { return c.pushNotes.Deadline() }},
+	{at: func(c *Chat) int64 { return c.pushMemos.Deadline() }},
 	{at: func(c *Chat) int64 { return c.mailRaft.Deadline() }},
 }
 
@@ -155,8 +155,8 @@ func leaveAt(c *Chat) int64 {
 	return 0
 }
 
-func moveAt(c *Chat) int64 {
-	if c.facts.Moving() {
+func lineSwitchAt(c *Chat) int64 {
+	if c.facts.IsSwitchingLine() {
 		return max(c.pollAt, 1)
 	}
 	return 0

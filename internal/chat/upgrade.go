@@ -277,7 +277,7 @@ func readFinal(value []byte) (indices []uint64) {
 // leaveFirstRelease prepares a log written by the app's first release for a switch to another fork of the log. If
 // the two conflict, it rolls the local log back, and the undone events become pending again.
 func (up *upgrader) leaveFirstRelease() {
-	if !up.facts.Moving() || !up.facts.State().FirstRelease() || !up.facts.IsDurable() {
+	if !up.facts.IsSwitchingLine() || !up.facts.State().FirstRelease() || !up.facts.IsDurable() {
 		return
 	}
 	next, _ := up.recovery.NextLine(up.facts.State().Head.Line)
@@ -285,7 +285,7 @@ func (up *upgrader) leaveFirstRelease() {
 		return
 	}
 	if !up.snapshots.CanRebuild(next.Base.Index) {
-		up.recovery.AbortMove() // it cannot roll back that far
+		up.recovery.AbortSwitch() // it cannot roll back that far
 		return
 	}
 	// Conflicts arise because members on the first release could discard any entry not yet marked as final, so roll

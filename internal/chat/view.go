@@ -69,7 +69,7 @@ func (c *Chat) View() demes.ChatView {
 	if needsMail && !c.facts.IsOutdated() && !c.facts.Gone() {
 		v.AwaitsMember = c.mailbox.CatchUp().AwaitsMember()
 	}
-	v.Woken, v.LastPush = c.pushNotes.WakeState(), c.pushNotes.LastPush()
+	v.Woken, v.LastPush = c.pushMemos.WakeState(), c.pushMemos.LastPush()
 	v.Knocks = c.membership.JoinServer().Knocks()
 	if ahead := highestPeerIndex(c); ahead > f.Head.Index+session.CheckpointInterval {
 		v.CatchingUp = &demes.Progress{Done: f.Head.Index, Total: ahead}

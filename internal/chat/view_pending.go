@@ -20,7 +20,7 @@ func showPending(c *Chat, v *demes.ChatView, shown contents.Provisional) {
 	if c.facts.Gone() || c.facts.IsKeeper() {
 		return
 	}
-	next, changes := c.changes.Preview(unsettledChanges(c, shown))
+	next, changes := c.changes.Predict(unsettledChanges(c, shown))
 	v.PendingChanges = changes
 	settings := v.Settings
 	showSettings(c, &settings, next)

@@ -104,7 +104,7 @@ type Config struct {
 	// VotedTerm is the latest term in which this device may have voted before it lost its Raft state. It votes for no
 	// other device up to that term.
 	VotedTerm uint64
-	// Sign signs the body of a handover note (the host's permission to campaign), and Verify verifies such a
+	// Sign signs the body of a signed handover (the host's permission to campaign), and Verify verifies such a
 	// signature.
 	Sign   func(body []byte) []byte
 	Verify func(device demes.DeviceID, body, signature []byte) bool
@@ -285,7 +285,7 @@ func (g *Group) Handover(now demes.Now, to demes.DeviceID) error {
 	return g.HandoverFor(now, to, wire.HostRecord_UNSTATED)
 }
 
-// HandoverFor starts a leadership transfer whose signed note states a cause. Handover describes the conditions.
+// HandoverFor starts a leadership transfer whose signed handover states a cause. Handover describes the conditions.
 func (g *Group) HandoverFor(now demes.Now, to demes.DeviceID, cause wire.HostRecord_Cause) error {
 	g.clock.set(now)
 	p := g.peers.member(to)

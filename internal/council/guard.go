@@ -22,8 +22,8 @@ const (
 	maxIndex = 1 << 62
 	// maxEntries bounds the entries of one append. It is more than maxAppend can hold.
 	maxEntries = 1 << 16
-	// maxNote bounds the body of a handover note, in bytes.
-	maxNote = 256
+	// maxHandoverBytes bounds the body of a signed handover, in bytes.
+	maxHandoverBytes = 256
 )
 
 // campaignTransfer is the context of a vote request that the leader itself has initiated. The library grants such
@@ -92,7 +92,7 @@ func (g *guard) admit(from demes.DeviceID, m *wire.Raft) (*pb.Message, error) {
 	if term := message.GetTerm(); term > max(g.replica.view.term, g.clock.mailTerm())+maxTermJump {
 		return nil, refuse("term %d, here it is %d", term, g.replica.view.term)
 	}
-	if err := g.validate(from, message, m.GetNote()); err != nil {
+	if err := g.validate(from, message, m.GetHandover()); err != nil {
 		return nil, err
 	}
 	return message, nil
@@ -111,8 +111,8 @@ func decodeMessage(raw []byte) (*pb.Message, error) {
 }
 
 // validate returns an ErrRefused if no correct voter could have sent message. It may shorten an append, or lower a
-// commit index. note is the signed leadership transfer attached to the message, or nil.
-func (g *guard) validate(from demes.DeviceID, message *pb.Message, note *wire.Handover) error {
+// commit index. signed is the leadership transfer attached to the message, or nil.
+func (g *guard) validate(from demes.DeviceID, message *pb.Message, signed *wire.Handover) error {
 	id := raftID(from)
 	if id == g.self || g.peers.get(id).device != from {
 		return refuse("%s is no other member", from.Short())
@@ -132,7 +132,7 @@ func (g *guard) validate(from demes.DeviceID, message *pb.Message, note *wire.Ha
 	if len(message.GetResponses()) > 0 || message.Vote != nil {
 		return refuse("message with local parts")
 	}
-	return g.admitKind(message, note)
+	return g.admitKind(message, signed)
 }
 
 // admitsNonVoter reports whether to accept the Raft message m although its sender is not a known voter. Some such
@@ -149,8 +149,8 @@ func (g *guard) admitsNonVoter(m *pb.Message) bool {
 }
 
 // admitKind runs the validation that is specific to the type of the Raft message m. It refuses types that are
-// local to the library or unused. note is the signed leadership transfer attached to m, or nil.
-func (g *guard) admitKind(m *pb.Message, note *wire.Handover) error {
+// local to the library or unused. signed is the leadership transfer attached to m, or nil.
+func (g *guard) admitKind(m *pb.Message, signed *wire.Handover) error {
 	kind := m.GetType()
 	if kind != pb.MsgApp && len(m.GetEntries()) > 0 {
 		return refuse("%v with entries", kind)
@@ -164,17 +164,17 @@ func (g *guard) admitKind(m *pb.Message, note *wire.Handover) error {
 	}
 	switch kind {
 	case pb.MsgApp:
-		return g.admitAppend(m, note)
+		return g.admitAppend(m, signed)
 	case pb.MsgHeartbeat:
 		// The library panics on a commit index beyond its log. Clamp it to what this device certainly has; the next
 		// heartbeat delivers the rest.
 		m.Commit = new(min(m.GetCommit(), g.safeLast))
-		return g.admitLeader(m, note)
+		return g.admitLeader(m, signed)
 	case pb.MsgSnap:
-		return g.admitSnapshot(m, note)
+		return g.admitSnapshot(m, signed)
 	case pb.MsgVote, pb.MsgPreVote:
 		if transfer {
-			if err := g.verifyNote(note, m.GetTerm()-1, m.GetFrom()); err != nil {
+			if err := g.verifyHandover(signed, m.GetTerm()-1, m.GetFrom()); err != nil {
 				return err
 			}
 		}
@@ -186,7 +186,7 @@ func (g *guard) admitKind(m *pb.Message, note *wire.Handover) error {
 		if !g.replica.mayLead() {
 			return refuse("asked to campaign, but this device may not lead")
 		}
-		return g.verifyNote(note, m.GetTerm(), g.self)
+		return g.verifyHandover(signed, m.GetTerm(), g.self)
 	case pb.MsgAppResp:
 		if !m.GetReject() && m.GetIndex() > g.replica.log.last() && m.GetTerm() == g.replica.view.term {
 			return refuse("acknowledged index %d, the log ends at %d", m.GetIndex(), g.replica.log.last())
@@ -222,8 +222,8 @@ func (g *guard) admitCandidate(m *pb.Message) error {
 
 // admitLeader checks that the sender of m may act as Raft leader, and records it as the only leader of m's term.
 // Any voter could falsely claim to be elected. So while the current leader is alive, a new leader must present a
-// note: a leadership transfer signed by the current leader.
-func (g *guard) admitLeader(m *pb.Message, note *wire.Handover) error {
+// handover: a leadership transfer signed by the current leader.
+func (g *guard) admitLeader(m *pb.Message, signed *wire.Handover) error {
 	from, term := m.GetFrom(), m.GetTerm()
 	switch {
 	case g.election.banned(from):
@@ -234,7 +234,7 @@ func (g *guard) admitLeader(m *pb.Message, note *wire.Handover) error {
 		return refuse("%d claims to lead term %d, which %d leads", from, term, g.leader)
 	case term == g.replica.view.term && g.replica.view.lead == g.self:
 		return refuse("%d claims to lead this host's term %d", from, term)
-	case g.hasLiveHost(from) && g.verifyNote(note, g.replica.view.term, from) != nil:
+	case g.hasLiveHost(from) && g.verifyHandover(signed, g.replica.view.term, from) != nil:
 		g.disputed() // if there is a later term, a majority responds with it
 		return refuse("%d claims to lead term %d, while the host of term %d lives", from, term, g.replica.view.term)
 	}
@@ -255,7 +255,7 @@ func (g *guard) hasLiveHost(from uint64) bool {
 
 // admitAppend validates the entries and the sender of a Raft append. Each new entry must be approved by the
 // callback Config.AcceptsEntry or Config.AcceptsChange; the append is truncated before the first rejected entry.
-func (g *guard) admitAppend(m *pb.Message, note *wire.Handover) error {
+func (g *guard) admitAppend(m *pb.Message, signed *wire.Handover) error {
 	if m.GetIndex() == 0 || m.GetLogTerm() == 0 || len(m.GetEntries()) > maxEntries {
 		return refuse("append of %d entries behind index %d of term %d", len(m.GetEntries()), m.GetIndex(), m.GetLogTerm())
 	}
@@ -272,7 +272,7 @@ func (g *guard) admitAppend(m *pb.Message, note *wire.Handover) error {
 		switch e.GetType() {
 		case pb.EntryNormal:
 			if g.cfg.AcceptsEntry != nil && !g.replica.hasEntry(e) && !g.cfg.AcceptsEntry(index, e.GetData()) {
-				return g.truncateAppend(m, i, note)
+				return g.truncateAppend(m, i, signed)
 			}
 		case pb.EntryConfChangeV2:
 			voters, err := decodeChange(e.GetData())
@@ -280,13 +280,13 @@ func (g *guard) admitAppend(m *pb.Message, note *wire.Handover) error {
 				return err
 			}
 			if !g.replica.hasEntry(e) && !g.acceptsChange(index, voters) {
-				return g.truncateAppend(m, i, note)
+				return g.truncateAppend(m, i, signed)
 			}
 		default:
 			return refuse("entry %d of type %v", index, e.GetType())
 		}
 	}
-	return g.admitLeader(m, note)
+	return g.admitLeader(m, signed)
 }
 
 // acceptsChange reports whether the callback Config.AcceptsChange approves the configuration change at the given
@@ -307,17 +307,17 @@ func (g *guard) acceptsChange(index uint64, ids []uint64) bool {
 
 // truncateAppend cuts the Raft append message m down to its first n entries, and checks that its sender may act as
 // leader. It returns an error if n is 0. The leader resends the dropped entries after its next heartbeat.
-func (g *guard) truncateAppend(m *pb.Message, n int, note *wire.Handover) error {
+func (g *guard) truncateAppend(m *pb.Message, n int, signed *wire.Handover) error {
 	if n == 0 {
 		return refuse("an entry that is not accepted yet")
 	}
 	m.Entries = m.Entries[:n]
-	return g.admitLeader(m, note)
+	return g.admitLeader(m, signed)
 }
 
 // admitSnapshot validates a snapshot message: its position, size and sender, and that its configuration includes
 // this device.
-func (g *guard) admitSnapshot(m *pb.Message, note *wire.Handover) error {
+func (g *guard) admitSnapshot(m *pb.Message, signed *wire.Handover) error {
 	snap := m.GetSnapshot()
 	meta := snap.GetMetadata()
 	possibleIndex := meta.GetIndex() > 0 && meta.GetIndex() < maxIndex
@@ -331,28 +331,28 @@ func (g *guard) admitSnapshot(m *pb.Message, note *wire.Handover) error {
 	if conf := meta.GetConfState(); !validConf(conf) || !slices.Contains(slices.Concat(conf.GetVoters(), conf.GetVotersOutgoing()), g.self) {
 		return refuse("snapshot of an impossible council, or of others")
 	}
-	return g.admitLeader(m, note)
+	return g.admitLeader(m, signed)
 }
 
-// admitNote validates a signed leadership transfer that arrives without a Raft message. A leader that is the only
-// voter sends such a note to the member that replaces it.
-func (g *guard) admitNote(from demes.DeviceID, note *wire.Handover) error {
+// admitHandover validates a signed leadership transfer that arrives without a Raft message. A leader that is the only
+// voter sends such a handover to the member that replaces it.
+func (g *guard) admitHandover(from demes.DeviceID, signed *wire.Handover) error {
 	fromHost := g.peers.member(from) != nil && raftID(from) == g.leader
 	mayCampaign := g.replica.isFollower() && g.replica.mayLead()
 	if !fromHost || !mayCampaign {
 		return refuse("hand-over note from %s, who is not the host here", from.Short())
 	}
-	return g.verifyNote(note, g.replica.view.term, g.self)
+	return g.verifyHandover(signed, g.replica.view.term, g.self)
 }
 
-// verifyNote validates a signed leadership transfer (note). The note must name the given candidate as the next
+// verifyHandover validates a signed leadership transfer. It must name the given candidate as the next
 // leader, and be signed by the leader of the given term.
-func (g *guard) verifyNote(note *wire.Handover, term, candidate uint64) error {
-	if note == nil || len(note.GetBody()) > maxNote {
+func (g *guard) verifyHandover(signed *wire.Handover, term, candidate uint64) error {
+	if signed == nil || len(signed.GetBody()) > maxHandoverBytes {
 		return refuse("no hand-over note for a vote that the host asked for")
 	}
 	body := &wire.HandoverBody{}
-	if err := proto.Unmarshal(note.GetBody(), body); err != nil {
+	if err := proto.Unmarshal(signed.GetBody(), body); err != nil {
 		return refuse("malformed hand-over note: %v", err)
 	}
 	leader, to := g.peers.device(g.leader), g.peers.device(candidate)
@@ -361,9 +361,9 @@ func (g *guard) verifyNote(note *wire.Handover, term, candidate uint64) error {
 		return refuse("hand-over note of term %d, leader known of term %d, wanted %d", body.GetTerm(), g.leaderTerm, term)
 	case string(body.GetChat()) != string(g.cfg.Chat[:]) || body.GetLine() != g.cfg.Line:
 		return refuse("hand-over note of another order")
-	case string(note.GetDevice()) != string(leader[:]) || string(body.GetTo()) != string(to[:]):
+	case string(signed.GetDevice()) != string(leader[:]) || string(body.GetTo()) != string(to[:]):
 		return refuse("hand-over note of another host or for another device")
-	case !g.cfg.Verify(leader, note.GetBody(), note.GetSignature()):
+	case !g.cfg.Verify(leader, signed.GetBody(), signed.GetSignature()):
 		return refuse("hand-over note with a bad signature")
 	}
 	return nil

@@ -33,8 +33,8 @@ func victim(t testing.TB) *node {
 	return w.node(2)
 }
 
-func (x *node) attack(from int, m *pb.Message, note *wire.Handover) error {
-	err := x.group.Step(x.w.clock(), testDevice(from), &wire.Raft{Message: encode(m), Note: note})
+func (x *node) attack(from int, m *pb.Message, signed *wire.Handover) error {
+	err := x.group.Step(x.w.clock(), testDevice(from), &wire.Raft{Message: encode(m), Handover: signed})
 	x.drain()
 	return err
 }
@@ -60,7 +60,7 @@ func entry(index, term uint64, kind pb.EntryType, data string) *pb.Entry {
 	return &pb.Entry{Index: &index, Term: &term, Type: &kind, Data: []byte(data)}
 }
 
-func note(signer, to int, term uint64, change func(*wire.HandoverBody)) *wire.Handover {
+func signed(signer, to int, term uint64, change func(*wire.HandoverBody)) *wire.Handover {
 	chat, device, target := demes.ChatID{1}, testDevice(signer), testDevice(to)
 	body := &wire.HandoverBody{Chat: chat[:], Line: 1, Term: term, To: target[:]}
 	if change != nil {
@@ -72,10 +72,10 @@ func note(signer, to int, term uint64, change func(*wire.HandoverBody)) *wire.Ha
 
 // hostile is a message that no correct voter sends. m gets the victim's last index.
 type hostile struct {
-	name string
-	from int
-	m    func(last uint64) *pb.Message
-	note *wire.Handover
+	name   string
+	from   int
+	m      func(last uint64) *pb.Message
+	signed *wire.Handover
 }
 
 // with makes a correct message and spoils it by more.
@@ -131,16 +131,16 @@ func hostileSenders() []hostile {
 func hostileVotes() []hostile {
 	return []hostile{
 		{"a vote forced without a note", 3, with(pb.MsgVote, 3, 3, transfer), nil},
-		{"a vote forced with a note for another", 3, with(pb.MsgVote, 3, 3, transfer), note(1, 2, 2, nil)},
-		{"a vote forced with one's own note", 3, with(pb.MsgVote, 3, 3, transfer), note(3, 3, 2, nil)},
-		{"a vote forced with an old note", 3, with(pb.MsgVote, 3, 3, transfer), note(1, 3, 1, nil)},
-		{"a vote forced two terms on", 3, with(pb.MsgVote, 3, 4, transfer), note(1, 3, 2, nil)},
-		{"a vote forced with another chat's note", 3, with(pb.MsgVote, 3, 3, transfer), note(1, 3, 2, func(b *wire.HandoverBody) { b.Chat = []byte{9} })},
-		{"a vote forced with another line's note", 3, with(pb.MsgVote, 3, 3, transfer), note(1, 3, 2, func(b *wire.HandoverBody) { b.Line = 2 })},
-		{"a pre-vote that claims to be forced", 3, with(pb.MsgPreVote, 3, 3, transfer), note(1, 3, 2, nil)},
-		{"campaign now, from another", 3, with(pb.MsgTimeoutNow, 3, 2, nil), note(1, 2, 2, nil)},
+		{"a vote forced with a note for another", 3, with(pb.MsgVote, 3, 3, transfer), signed(1, 2, 2, nil)},
+		{"a vote forced with one's own note", 3, with(pb.MsgVote, 3, 3, transfer), signed(3, 3, 2, nil)},
+		{"a vote forced with an old note", 3, with(pb.MsgVote, 3, 3, transfer), signed(1, 3, 1, nil)},
+		{"a vote forced two terms on", 3, with(pb.MsgVote, 3, 4, transfer), signed(1, 3, 2, nil)},
+		{"a vote forced with another chat's note", 3, with(pb.MsgVote, 3, 3, transfer), signed(1, 3, 2, func(b *wire.HandoverBody) { b.Chat = []byte{9} })},
+		{"a vote forced with another line's note", 3, with(pb.MsgVote, 3, 3, transfer), signed(1, 3, 2, func(b *wire.HandoverBody) { b.Line = 2 })},
+		{"a pre-vote that claims to be forced", 3, with(pb.MsgPreVote, 3, 3, transfer), signed(1, 3, 2, nil)},
+		{"campaign now, from another", 3, with(pb.MsgTimeoutNow, 3, 2, nil), signed(1, 2, 2, nil)},
 		{"campaign now, without a note", 1, with(pb.MsgTimeoutNow, 1, 2, nil), nil},
-		{"campaign now, with another's note", 1, with(pb.MsgTimeoutNow, 1, 2, nil), note(1, 3, 2, nil)},
+		{"campaign now, with another's note", 1, with(pb.MsgTimeoutNow, 1, 2, nil), signed(1, 3, 2, nil)},
 		{"a vote for an empty log", 3, with(pb.MsgVote, 3, 3, func(m *pb.Message, _ uint64) { m.Index = nil }), nil},
 		{"a vote for a log of the future", 3, with(pb.MsgVote, 3, 3, func(m *pb.Message, _ uint64) { m.LogTerm = new(uint64(3)) }), nil},
 	}
@@ -199,7 +199,7 @@ func TestGuardRefuses(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			x := victim(t)
 			hard, last := string(encode(x.group.replica.log.hard)), x.group.LastIndex()
-			if err := x.attack(c.from, c.m(last), c.note); !errors.Is(err, ErrRefused) {
+			if err := x.attack(c.from, c.m(last), c.signed); !errors.Is(err, ErrRefused) {
 				t.Fatalf("got %v, want a refusal", err)
 			}
 			if _, _, known := x.group.Host(); !known || x.group.LastIndex() != last || string(encode(x.group.replica.log.hard)) != hard {
@@ -218,7 +218,7 @@ func TestGuardAdmitsTheCandidateThatTheHostNamed(t *testing.T) {
 	m := message(pb.MsgVote, 3, 2, 3)
 	last := x.group.LastIndex()
 	m.Index, m.LogTerm, m.Context = &last, new(uint64(2)), campaignTransfer
-	if err := x.attack(3, m, note(1, 3, 2, nil)); err != nil {
+	if err := x.attack(3, m, signed(1, 3, 2, nil)); err != nil {
 		t.Fatal(err)
 	}
 	if x.group.Term() != 3 {
@@ -246,25 +246,25 @@ func TestImpossibleChangeHasNoEffect(t *testing.T) {
 	}
 }
 
-func TestHandoverNotesAreChecked(t *testing.T) {
+func TestHandoversAreChecked(t *testing.T) {
 	for name, c := range map[string]struct {
-		from int
-		note *wire.Handover
+		from   int
+		signed *wire.Handover
 	}{
-		"of another":  {3, note(3, 2, 2, nil)},
-		"of a term":   {1, note(1, 2, 7, nil)},
-		"for another": {1, note(1, 3, 2, nil)},
+		"of another":  {3, signed(3, 2, 2, nil)},
+		"of a term":   {1, signed(1, 2, 7, nil)},
+		"for another": {1, signed(1, 3, 2, nil)},
 		"none":        {1, nil},
 		"empty":       {1, &wire.Handover{}},
-		"unsigned":    {1, func() *wire.Handover { n := note(1, 2, 2, nil); n.Signature = nil; return n }()},
+		"unsigned":    {1, func() *wire.Handover { n := signed(1, 2, 2, nil); n.Signature = nil; return n }()},
 	} {
 		x := victim(t)
-		if err := x.group.HandleHandoverNote(x.w.clock(), testDevice(c.from), c.note); !errors.Is(err, ErrRefused) || x.group.Term() != 2 {
+		if err := x.group.HandleHandover(x.w.clock(), testDevice(c.from), c.signed); !errors.Is(err, ErrRefused) || x.group.Term() != 2 {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	x := victim(t)
-	if err := x.group.HandleHandoverNote(x.w.clock(), testDevice(1), note(1, 2, 2, nil)); err != nil || x.group.Term() != 3 {
+	if err := x.group.HandleHandover(x.w.clock(), testDevice(1), signed(1, 2, 2, nil)); err != nil || x.group.Term() != 3 {
 		t.Errorf("a good note: %v, term %d", err, x.group.Term())
 	}
 }
@@ -286,7 +286,7 @@ func TestNoMessageStopsAGroup(t *testing.T) {
 			x.group.Campaign(x.w.clock())
 		}
 		if seed%3 == 2 {
-			_ = x.group.HandleHandoverNote(x.w.clock(), testDevice(1), note(1, 2, 2, nil))
+			_ = x.group.HandleHandover(x.w.clock(), testDevice(1), signed(1, 2, 2, nil))
 			x.drain()
 			_ = x.attack(3, message(pb.MsgVoteResp, 3, 2, 3), nil)
 			if !x.group.IsHost() {
@@ -296,7 +296,7 @@ func TestNoMessageStopsAGroup(t *testing.T) {
 		for round := range rounds {
 			m, from := mutant(rng, x.group), 1+rng.IntN(3)
 			m.From = new(id(from))
-			_ = x.group.Step(x.w.clock(), testDevice(from), &wire.Raft{Message: encode(m), Note: note(1, 2, x.group.Term(), nil)})
+			_ = x.group.Step(x.w.clock(), testDevice(from), &wire.Raft{Message: encode(m), Handover: signed(1, 2, x.group.Term(), nil)})
 			if rng.IntN(3) > 0 {
 				x.drain()
 			}
@@ -407,7 +407,7 @@ func FuzzStep(f *testing.F) {
 }
 
 // TestClaimDoesNotReplaceALivingHost sends appends, heartbeats and snapshots of a later
-// term. They prove no election: while the host is heard, only its own note counts.
+// term. They prove no election: while the host is heard, only its own handover counts.
 func TestClaimDoesNotReplaceALivingHost(t *testing.T) {
 	claims := map[string]func(last uint64) *pb.Message{
 		"an append": with(pb.MsgApp, 3, 3, func(m *pb.Message, last uint64) { m.Entries = []*pb.Entry{entry(last+1, 3, 0, "forged")} }),
@@ -422,10 +422,10 @@ func TestClaimDoesNotReplaceALivingHost(t *testing.T) {
 		if err := x.attack(3, claim(last), nil); !errors.Is(err, ErrRefused) || x.group.Term() != 2 {
 			t.Errorf("%s: %v, term %d", name, err, x.group.Term())
 		}
-		if err := x.attack(3, claim(last), note(3, 3, 2, nil)); !errors.Is(err, ErrRefused) {
+		if err := x.attack(3, claim(last), signed(3, 3, 2, nil)); !errors.Is(err, ErrRefused) {
 			t.Errorf("%s with its own note: %v", name, err)
 		}
-		if err := x.attack(3, claim(last), note(1, 3, 2, nil)); err != nil || x.group.Term() != 3 {
+		if err := x.attack(3, claim(last), signed(1, 3, 2, nil)); err != nil || x.group.Term() != 3 {
 			t.Errorf("%s with the host's note: %v", name, err)
 		}
 		x = victim(t)
@@ -629,7 +629,7 @@ func TestHeartbeatAfterTheLogWasCut(t *testing.T) {
 	beat := message(pb.MsgHeartbeat, 3, 2, 3)
 	beat.Commit = new(last + 3)
 	for _, m := range []*pb.Message{cut, beat} { // both in one turn: RawNode's log is shorter than the stored one
-		if err := x.group.Step(x.w.clock(), testDevice(3), &wire.Raft{Message: encode(m), Note: note(1, 3, 2, nil)}); err != nil {
+		if err := x.group.Step(x.w.clock(), testDevice(3), &wire.Raft{Message: encode(m), Handover: signed(1, 3, 2, nil)}); err != nil {
 			t.Fatal(err)
 		}
 	}

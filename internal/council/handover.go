@@ -26,7 +26,7 @@ type handover struct {
 	out     *outbox
 
 	plan
-	// granted is the handover note that this device received from the leader of grantedTerm.
+	// granted is the signed handover that this device received from the leader of grantedTerm.
 	granted     *wire.Handover
 	grantedTerm uint64
 }
@@ -36,9 +36,9 @@ type plan struct {
 	stage handoverStage
 	to    uint64 // the next host, as Raft id
 	since int64  // when it began
-	// note is this host's signed permission for its successor to campaign at once.
-	note   *wire.Handover
-	nextAt int64 // passing: when to send the note again
+	// signed is this host's signed permission for its successor to campaign at once.
+	signed *wire.Handover
+	nextAt int64 // passing: when to send the handover again
 }
 
 // handoverStage is the progress of a handover.
@@ -68,7 +68,7 @@ func (h *handover) deadline() int64 {
 // begin starts a leadership transfer to the member with the given Raft id. If this device is the only voter, begin
 // proposes a configuration change in which the target replaces it as the only voter.
 func (h *handover) begin(to uint64, cause wire.HostRecord_Cause) error {
-	next := plan{stage: transferring, to: to, since: h.clock.now, note: h.signNote(to, cause)}
+	next := plan{stage: transferring, to: to, since: h.clock.now, signed: h.signHandover(to, cause)}
 	if h.replica.isSoleVoter() {
 		if err := h.hosting.proposeChange([]uint64{to}); err != nil {
 			return err
@@ -106,12 +106,12 @@ func (h *handover) promptSuccessor(lastHost uint64) {
 		h.clear()
 	case !h.replica.isHost() && h.clock.now >= h.nextAt:
 		h.nextAt = h.clock.now + h.clock.beat
-		h.out.send(Message{To: h.peers.device(h.to), Handover: h.note})
+		h.out.send(Message{To: h.peers.device(h.to), Handover: h.signed})
 	}
 }
 
-// signNote returns this leader's signed permission for the member with the given Raft id to campaign at once.
-func (h *handover) signNote(to uint64, cause wire.HostRecord_Cause) *wire.Handover {
+// signHandover returns this leader's signed permission for the member with the given Raft id to campaign at once.
+func (h *handover) signHandover(to uint64, cause wire.HostRecord_Cause) *wire.Handover {
 	device := h.peers.device(to)
 	body, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.HandoverBody{
 		Chat: h.cfg.Chat[:], Line: h.cfg.Line, Term: h.replica.view.term, To: device[:], Cause: cause,
@@ -122,15 +122,15 @@ func (h *handover) signNote(to uint64, cause wire.HostRecord_Cause) *wire.Handov
 	return &wire.Handover{Body: body, Device: h.cfg.Self[:], Signature: h.cfg.Sign(body)}
 }
 
-// storeNote stores the leader's signed permission for this device to campaign at once.
-func (h *handover) storeNote(note *wire.Handover) {
-	h.granted, h.grantedTerm = note, h.replica.view.term
+// storeHandover stores the leader's signed permission for this device to campaign at once.
+func (h *handover) storeHandover(signed *wire.Handover) {
+	h.granted, h.grantedTerm = signed, h.replica.view.term
 }
 
 // campaign starts a Raft election at once, to complete a leadership transfer to this device. It takes the old
 // leader's Raft id and that leader's signed permission to campaign, and stores the permission.
-func (h *handover) campaign(host uint64, note *wire.Handover) error {
-	h.storeNote(note)
+func (h *handover) campaign(host uint64, signed *wire.Handover) error {
+	h.storeHandover(signed)
 	r := h.replica
 	return r.step(&pb.Message{Type: pb.MsgTimeoutNow.Enum(), From: &host, To: &r.self, Term: new(r.view.term)})
 }
@@ -152,7 +152,7 @@ func (g *Group) HandoverCause() wire.HostRecord_Cause {
 func (h *handover) attachmentFor(m *pb.Message) *wire.Handover {
 	switch m.GetType() {
 	case pb.MsgTimeoutNow:
-		return h.note
+		return h.signed
 	case pb.MsgVote:
 		if bytes.Equal(m.GetContext(), campaignTransfer) {
 			return h.granted

@@ -24,7 +24,7 @@ func (g *Group) Step(now demes.Now, from demes.DeviceID, m *wire.Raft) error {
 	}
 	g.recordActivity(g.peers.member(from))
 	if message.GetType() == pb.MsgTimeoutNow {
-		g.handover.storeNote(m.GetNote())
+		g.handover.storeHandover(m.GetHandover())
 	}
 	commit := g.replica.view.commit
 	err = g.replica.step(message)
@@ -112,18 +112,18 @@ func (g *Group) HandleSuspicion(now demes.Now, from demes.DeviceID, m *wire.Susp
 	g.election.update()
 }
 
-// HandleHandoverNote verifies note, a signed leadership transfer to this device, and starts an election. Such a
-// note is sent by a leader that was the only voter and has made this device the only voter.
-func (g *Group) HandleHandoverNote(now demes.Now, from demes.DeviceID, note *wire.Handover) error {
+// HandleHandover verifies a signed leadership transfer to this device, and starts an election. Such a
+// handover is sent by a leader that was the only voter and has made this device the only voter.
+func (g *Group) HandleHandover(now demes.Now, from demes.DeviceID, signed *wire.Handover) error {
 	g.clock.set(now)
 	if !g.replica.alive() {
 		return ErrInactive
 	}
-	if err := g.guard.admitNote(from, note); err != nil {
+	if err := g.guard.admitHandover(from, signed); err != nil {
 		return err
 	}
 	g.recordActivity(g.peers.member(from))
-	return g.handover.campaign(raftID(from), note)
+	return g.handover.campaign(raftID(from), signed)
 }
 
 // Connected records that a connection to device was established.

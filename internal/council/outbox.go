@@ -2,7 +2,7 @@ package council
 
 import pb "go.etcd.io/raft/v3/raftpb"
 
-// maxOut bounds the handover notes and suspicions queued for the next Ready: a few for each of 256 members.
+// maxOut bounds the signed handovers and suspicions queued for the next Ready: a few for each of 256 members.
 const maxOut = 1024
 
 // outbox queues the non-Raft messages until the next Ready, and suppresses redundant acknowledgements to the host.

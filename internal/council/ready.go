@@ -132,7 +132,7 @@ func (g *Group) envelope(m *pb.Message) *wire.Raft {
 	if m.GetType() == pb.MsgSnap {
 		g.hosting.snapshotSent(m.GetTo())
 	}
-	return &wire.Raft{Message: encode(m), Note: g.handover.attachmentFor(m)}
+	return &wire.Raft{Message: encode(m), Handover: g.handover.attachmentFor(m)}
 }
 
 // encode marshals a protobuf message of the Raft library deterministically. It panics on an error, which cannot

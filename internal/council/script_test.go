@@ -107,11 +107,11 @@ func command(t *testing.T, w *world, words []string) *world {
 	}
 	do := func(what string, call func(g *Group) error) {
 		if host := w.host(); host == nil {
-			w.note("%s: no host", what)
+			w.signed("%s: no host", what)
 		} else {
 			host.input(func() {
 				if err := call(host.group); err != nil {
-					w.note("%s: %v", what, err)
+					w.signed("%s: %v", what, err)
 				}
 			})
 		}
@@ -143,7 +143,7 @@ func command(t *testing.T, w *world, words []string) *world {
 		w.goodbye(ns[0])
 	case "state":
 		for _, x := range w.nodes {
-			w.note("%s", x.summary())
+			w.signed("%s", x.summary())
 		}
 	default:
 		t.Fatalf("unknown command %v", words)

@@ -408,7 +408,7 @@ func (x *node) send(m Message) {
 			case m.Suspicion != nil:
 				to.group.HandleSuspicion(x.w.clock(), x.device, m.Suspicion)
 			case m.Handover != nil:
-				_ = to.group.HandleHandoverNote(x.w.clock(), x.device, m.Handover)
+				_ = to.group.HandleHandover(x.w.clock(), x.device, m.Handover)
 			}
 		})
 	}
@@ -440,7 +440,7 @@ func (x *node) observe() {
 		state = "suspects"
 	}
 	if x.shown != state {
-		x.w.note("%d %s", x.n, state)
+		x.w.signed("%d %s", x.n, state)
 		x.shown = state
 	}
 	if g.IsHost() {
@@ -448,6 +448,6 @@ func (x *node) observe() {
 	}
 }
 
-func (w *world) note(format string, args ...any) {
+func (w *world) signed(format string, args ...any) {
 	w.trace = append(w.trace, fmt.Sprintf("%5d  ", w.now-w.began)+fmt.Sprintf(format, args...))
 }

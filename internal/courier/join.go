@@ -84,7 +84,7 @@ func (ms *Mailboxes) awaitResponse(ctx context.Context, route wire.MailRoute, j 
 		isRequestPosted := batch.CaughtUp && isThere && again == nil
 		if isRequestPosted && !route.Server.IsZero() {
 			resubscribed = ms.cfg.Resubscribed()
-			if postNote(ctx, box, secret, j, route.PushNote()) != nil {
+			if postMemo(ctx, box, secret, j, route.PushMemo()) != nil {
 				again = time.After(postRetryDelay)
 			}
 		}
@@ -119,9 +119,9 @@ func postWish(ctx context.Context, box *nostr.Box, secret nostr.Secret, j *joinb
 	return err
 }
 
-// postNote gives the server of a join a note, unless the box has that.
-func postNote(ctx context.Context, box *nostr.Box, secret nostr.Secret, j *joinbox.Joiner, note *wire.PushNote) error {
-	raw := j.SealGuestNote(note, wallNow())
+// postMemo gives the server of a join a memo, unless the box has that.
+func postMemo(ctx context.Context, box *nostr.Box, secret nostr.Secret, j *joinbox.Joiner, memo *wire.PushMemo) error {
+	raw := j.SealGuestMemo(memo, wallNow())
 	if raw == nil {
 		return nil
 	}

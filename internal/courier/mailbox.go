@@ -74,7 +74,7 @@ type Config struct {
 
 	// OnRevocations receives the revocations in a letter or a join request.
 	OnRevocations func(from demes.DeviceID, sent []*wire.Revocation)
-	// Resubscribed returns a channel that is closed when a MailRoute's PushNote may have changed.
+	// Resubscribed returns a channel that is closed when a MailRoute's PushMemo may have changed.
 	Resubscribed func() <-chan struct{}
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // The user's consent concerns public relays. A chat's own server is one of its keepers, to which the members connect
-// anyway (spec/server.md#consent).
+// anyway (spec/server.md#known-servers).
 
 // valueServers is the key of the known servers, one on each line, oldest first. They outlast their keepers, because a
 // replacement is voted in through its own mailbox.

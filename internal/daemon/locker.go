@@ -25,7 +25,7 @@ const (
 // profileKeys changes how the key of an open profile is protected: a *keystore.Key, or a
 // fake in tests.
 type profileKeys interface {
-	KeyPlace() (keystore.KeyPlace, error)
+	KeyStorage() (keystore.KeyStorage, error)
 	CheckPassphrase(text string) error
 	SetPassphrase(text string, ring keystore.Ring) error
 	RemovePassphrase(ring keystore.Ring, fallback func(error)) error
@@ -61,13 +61,13 @@ func newLocker(cfg Config, open opener) *locker {
 // begin opens the profile. A profile that has a passphrase stays locked unless the
 // passphrase is given.
 func (l *locker) begin(passphrase string) error {
-	place, err := keystore.PlaceOfKey(l.cfg.Dir)
+	storage, err := keystore.StorageOfKey(l.cfg.Dir)
 	switch {
 	case err != nil:
 		return err
 	case passphrase != "":
 		return l.start(keystore.Passphrase{Text: passphrase, Ring: l.keychain})
-	case place == keystore.KeyPassphrase:
+	case storage == keystore.KeyPassphrase:
 		hold, err := store.HoldProfile(l.cfg.Dir)
 		l.set(nil, hold)
 		return err
@@ -149,8 +149,8 @@ func (l *locker) State() (demes.LockView, error) {
 	if node == nil {
 		return demes.LockView{Locked: true, HasPassphrase: true, Key: string(keystore.KeyPassphrase)}, nil
 	}
-	place, err := node.keyPlace()
-	return demes.LockView{HasPassphrase: place == keystore.KeyPassphrase, Key: string(place)}, err
+	storage, err := node.keyStorage()
+	return demes.LockView{HasPassphrase: storage == keystore.KeyPassphrase, Key: string(storage)}, err
 }
 
 // passphraseBackoff spaces the attempts after a wrong passphrase.
@@ -216,8 +216,8 @@ func (l *locker) holdProfile() {
 
 // Lock implements accountroutes.Lock.
 func (l *locker) Lock(ctx context.Context) error {
-	return l.whileOpen(ctx, func(node *openedNode, place keystore.KeyPlace) error {
-		if place != keystore.KeyPassphrase {
+	return l.whileOpen(ctx, func(node *openedNode, storage keystore.KeyStorage) error {
+		if storage != keystore.KeyPassphrase {
 			return demes.Problem(demes.CodeNoPassphrase, "DeMes can only be locked with a passphrase", "Set one: demes node passphrase set")
 		}
 		l.closeNode(node)
@@ -229,9 +229,9 @@ func (l *locker) Lock(ctx context.Context) error {
 // Reopen implements accountroutes.Lock. The passphrase is not kept in memory, so a profile that has
 // one is locked afterwards.
 func (l *locker) Reopen(ctx context.Context) error {
-	return l.whileOpen(ctx, func(node *openedNode, place keystore.KeyPlace) error {
+	return l.whileOpen(ctx, func(node *openedNode, storage keystore.KeyStorage) error {
 		l.closeNode(node)
-		if place == keystore.KeyPassphrase {
+		if storage == keystore.KeyPassphrase {
 			l.holdProfile()
 			return nil
 		}
@@ -245,7 +245,7 @@ func (l *locker) Reopen(ctx context.Context) error {
 
 // whileOpen calls act with the running node and the place of its key, unless the profile is
 // locked. Nobody else opens or locks the profile meanwhile.
-func (l *locker) whileOpen(ctx context.Context, act func(*openedNode, keystore.KeyPlace) error) error {
+func (l *locker) whileOpen(ctx context.Context, act func(*openedNode, keystore.KeyStorage) error) error {
 	if err := l.acquire(ctx); err != nil {
 		return err
 	}
@@ -254,11 +254,11 @@ func (l *locker) whileOpen(ctx context.Context, act func(*openedNode, keystore.K
 	if node == nil {
 		return nil
 	}
-	place, err := node.keyPlace()
+	storage, err := node.keyStorage()
 	if err != nil {
 		return err
 	}
-	return act(node, place)
+	return act(node, storage)
 }
 
 func (l *locker) closeNode(node *openedNode) {
@@ -285,7 +285,7 @@ func (l *locker) check(ctx context.Context, passphrase string) (profileKeys, err
 	if node == nil {
 		return nil, demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes node unlock")
 	}
-	if place, err := node.keyPlace(); err != nil || place != keystore.KeyPassphrase {
+	if storage, err := node.keyStorage(); err != nil || storage != keystore.KeyPassphrase {
 		return node.keys, err
 	}
 	return node.keys, l.attempt(ctx, func() error { return node.keys.CheckPassphrase(passphrase) })

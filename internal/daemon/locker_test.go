@@ -71,7 +71,7 @@ func lockedProfile(t *testing.T) *keptProfile {
 	return p
 }
 
-func (p *keptProfile) want(locked, has bool, key keystore.KeyPlace) {
+func (p *keptProfile) want(locked, has bool, key keystore.KeyStorage) {
 	p.t.Helper()
 	if v, err := p.State(); err != nil || v != (demes.LockView{Locked: locked, HasPassphrase: has, Key: string(key)}) {
 		p.t.Errorf("lock %+v, %v; want locked %v, passphrase %v, %s", v, err, locked, has, key)

@@ -54,12 +54,12 @@ func (o *openedNode) leave() error {
 	return nil
 }
 
-// keyPlace is where the key of the profile is.
-func (o *openedNode) keyPlace() (keystore.KeyPlace, error) {
+// keyStorage is where the key of the profile is.
+func (o *openedNode) keyStorage() (keystore.KeyStorage, error) {
 	if o.keys == nil {
 		return keystore.KeyInFile, nil
 	}
-	return o.keys.KeyPlace()
+	return o.keys.KeyStorage()
 }
 
 // openNode puts the layers together: store, network, node.

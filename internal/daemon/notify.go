@@ -16,7 +16,7 @@ const notifyRetryDelay = time.Minute
 
 // Notifier shows the system's notifications, one for each chat.
 type Notifier interface {
-	Show(chat string, note demes.NotifyView) error
+	Show(chat string, notification demes.NotifyView) error
 	Withdraw(chat string)
 }
 
@@ -65,8 +65,8 @@ type notices struct {
 // the node closes, it withdraws them all: a locked profile shows nothing.
 func (n *notices) showFrom(ctx context.Context, node noticeSource, choose chooser, isHidden func() bool) {
 	follow(ctx, node, func(event demes.LiveEvent) {
-		if note, is := event.Detail.(demes.NotifyView); is {
-			choose(ctx, event, isHidden(), func() bool { return n.show(event.Chat, note) })
+		if notification, is := event.Detail.(demes.NotifyView); is {
+			choose(ctx, event, isHidden(), func() bool { return n.show(event.Chat, notification) })
 		} else if event.Type == "withdraw" || event.Type == "deleted" {
 			n.withdraw(event.Chat)
 		} else if event.Type == "hello" || event.Type == "account" {
@@ -90,14 +90,14 @@ func (n *notices) notifyBackupFailure(ctx context.Context, node noticeSource) {
 	}
 }
 
-func (n *notices) show(chat string, note demes.NotifyView) (shown bool) {
-	if note.Corrects && (!n.shown[chat] || runtime.GOOS == "darwin") { // there is nothing to replace, or no way to
+func (n *notices) show(chat string, notification demes.NotifyView) (shown bool) {
+	if notification.Corrects && (!n.shown[chat] || runtime.GOOS == "darwin") { // there is nothing to replace, or no way to
 		return false
 	}
 	if time.Since(n.failed) < notifyRetryDelay {
 		return false
 	}
-	if err := n.notifier.Show(chat, note); err != nil {
+	if err := n.notifier.Show(chat, notification); err != nil {
 		n.failed = time.Now()
 		n.log.Debug("no system notification could be shown", "error", err)
 		return false

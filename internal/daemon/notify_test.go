@@ -48,8 +48,8 @@ func (n *teller) tell(event demes.LiveEvent) {
 // wall is a Notifier that has the texts of its notifications by chat.
 type wall map[string]string
 
-func (w wall) Show(chat string, note demes.NotifyView) error {
-	w[chat] = note.Text
+func (w wall) Show(chat string, notification demes.NotifyView) error {
+	w[chat] = notification.Text
 	return nil
 }
 
@@ -91,7 +91,7 @@ func TestNotificationsAreShownWhileNoPageIsOpen(t *testing.T) {
 		node, shown, pages := &teller{events: make(chan demes.LiveEvent)}, wall{}, 0
 		s := newScreen(Config{Notify: shown, Log: slog.New(slog.DiscardHandler)})
 		s.open(t.Context(), node, withPages(&pages))
-		note := func(chat, text string) demes.LiveEvent {
+		notification := func(chat, text string) demes.LiveEvent {
 			return demes.LiveEvent{Type: "notify", Chat: chat, Detail: demes.NotifyView{Text: text}}
 		}
 		for _, step := range []struct {
@@ -100,13 +100,13 @@ func TestNotificationsAreShownWhileNoPageIsOpen(t *testing.T) {
 			event demes.LiveEvent
 			want  wall
 		}{
-			{"a message", 0, note("hike", "hello"), wall{"hike": "hello"}},
-			{"one that a page shows", 1, note("hike", "seen"), wall{"hike": "hello"}},
+			{"a message", 0, notification("hike", "hello"), wall{"hike": "hello"}},
+			{"one that a page shows", 1, notification("hike", "seen"), wall{"hike": "hello"}},
 			{"reading another chat", 0, demes.LiveEvent{Type: "withdraw", Chat: "work"}, wall{"hike": "hello"}},
 			{"reading it", 0, demes.LiveEvent{Type: "withdraw", Chat: "hike"}, wall{}},
-			{"another message", 0, note("hike", "oops"), wall{"hike": "oops"}},
+			{"another message", 0, notification("hike", "oops"), wall{"hike": "oops"}},
 			{"deleting the chat", 0, demes.LiveEvent{Type: "deleted", Chat: "hike"}, wall{}},
-			{"one in another chat", 0, note("work", "bye"), wall{"work": "bye"}},
+			{"one in another chat", 0, notification("work", "bye"), wall{"work": "bye"}},
 		} {
 			pages = step.pages
 			node.tell(step.event)

@@ -28,8 +28,8 @@ func (s *State) applyKeeperChange(author *Member, payload []byte) (void string) 
 		return s.addKeeper(kind.Add)
 	case *wire.KeeperChange_Remove:
 		return s.removeKeeper(author, wire.Device(kind.Remove))
-	case *wire.KeeperChange_Moved:
-		return s.moveKeeper(kind.Moved)
+	case *wire.KeeperChange_NewAddresses:
+		return s.setKeeperAddresses(kind.NewAddresses)
 	}
 	return VoidKind
 }
@@ -87,15 +87,15 @@ func (s *State) removeKeeper(author *Member, device demes.DeviceID) (void string
 	return ""
 }
 
-// moveKeeper updates the network addresses of a keeper (storage-only peer). It returns VoidMalformed if the update
+// setKeeperAddresses updates the network addresses of a keeper (storage-only peer). It returns VoidMalformed if the update
 // is invalid, or "". Any member may submit the update, because a keeper cannot write events. False addresses allow
 // no impersonation, since connections are authenticated by the keeper's key.
-func (s *State) moveKeeper(place *wire.KeeperPlace) (void string) {
-	keeper := s.Keepers[wire.Device(place.GetDevice())]
-	if keeper == nil || len(place.GetAddresses()) == 0 || !wire.ValidAddresses(place.GetAddresses()) {
+func (s *State) setKeeperAddresses(addresses *wire.KeeperAddresses) (void string) {
+	keeper := s.Keepers[wire.Device(addresses.GetDevice())]
+	if keeper == nil || len(addresses.GetAddresses()) == 0 || !wire.ValidAddresses(addresses.GetAddresses()) {
 		return VoidMalformed
 	}
-	keeper.Addresses = place.GetAddresses()
+	keeper.Addresses = addresses.GetAddresses()
 	return ""
 }
 

@@ -160,7 +160,7 @@ func TestAFormerKeeperHidesNothing(t *testing.T) {
 func TestAMemberSaysWhereAKeeperIs(t *testing.T) {
 	s := kept(t)
 	moved := func(device []byte, addresses ...string) []byte {
-		return wire.Marshal(&wire.KeeperChange{Kind: &wire.KeeperChange_Moved{Moved: &wire.KeeperPlace{Device: device, Addresses: addresses}}})
+		return wire.Marshal(&wire.KeeperChange{Kind: &wire.KeeperChange_NewAddresses{NewAddresses: &wire.KeeperAddresses{Device: device, Addresses: addresses}}})
 	}
 	many := make([]string, wire.MaxAddresses+1)
 	for i := range many {

@@ -56,8 +56,8 @@ func TestExternalCommitsThatAreRefused(t *testing.T) {
 		{"of a device that is no member", func(s *ledgertest.Script) { s.SubmitRejoin(s.A[0], s.PlanRejoin(s.A[3]), ledger.VoidKeys) }},
 		{"of a device that is no member in a member's place", func(s *ledgertest.Script) {
 			w := s.PlanRejoin(s.A[3])
-			place, _ := s.Leaf(s.A[1].ID)
-			w.Join.Replace = &place
+			addresses, _ := s.Leaf(s.A[1].ID)
+			w.Join.Replace = &addresses
 			s.SubmitRejoin(s.A[0], w, ledger.VoidKeys)
 		}},
 		{"of a device that was removed", func(s *ledgertest.Script) {
@@ -67,8 +67,8 @@ func TestExternalCommitsThatAreRefused(t *testing.T) {
 		{"of a further device of a member, which nobody added", func(s *ledgertest.Script) {
 			two := s.A[1].Device(50)
 			w := s.PlanRejoin(two)
-			place, _ := s.Leaf(s.A[1].ID)
-			w.Join.Replace = &place
+			addresses, _ := s.Leaf(s.A[1].ID)
+			w.Join.Replace = &addresses
 			s.SubmitRejoin(s.A[1], w, ledger.VoidKeys)
 		}},
 		{"beside the old place, not in it", func(s *ledgertest.Script) {
@@ -78,8 +78,8 @@ func TestExternalCommitsThatAreRefused(t *testing.T) {
 		}},
 		{"in the place of somebody else", func(s *ledgertest.Script) {
 			w := s.PlanRejoin(s.A[1])
-			place, _ := s.Leaf(s.A[2].ID)
-			w.Join.Replace = &place
+			addresses, _ := s.Leaf(s.A[2].ID)
+			w.Join.Replace = &addresses
 			s.SubmitRejoin(s.A[0], w, ledger.VoidKeys)
 		}},
 		{"under another account", func(s *ledgertest.Script) {

@@ -99,8 +99,8 @@ var routes = map[string]route{
 	"Frame.prepared_join": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
 		p.preparer.QueueAnswer(from, f.GetPreparedJoin())
 	}},
-	"Frame.place": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
-		p.vacancies.QueueVacancy(from, f.GetPlace())
+	"Frame.vacancy": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
+		p.vacancies.QueueVacancy(from, f.GetVacancy())
 	}},
 	"Frame.account_sync": {dispatched: func(p *router, c *chat.Chat, from demes.DeviceID, f *wire.Frame) {
 		if c.Roster().IsMine(from) {
@@ -117,9 +117,9 @@ var routes = map[string]route{
 	"JoinAsk.returns":     {mailedAs: "LetterBody.join"},
 	"JoinAsk.revocations": {mailedAs: "LetterBody.join"},
 	"JoinAsk.began_ms":    {mailedAs: "LetterBody.join"},
-	"JoinAsk.card":        {mailedAs: "LetterBody.side"},
+	"JoinAsk.advert":      {mailedAs: "LetterBody.side"},
 	"JoinAsk.offer":       {mailedAs: "Frame.offer"},
-	"JoinAsk.place":       {mailedAs: "Frame.place"},
+	"JoinAsk.vacancy":     {mailedAs: "Frame.vacancy"},
 	"JoinAsk.own":         {notMailed: "its receiver has left the chat, and may share no other"},
 	"JoinAsk.serve":       {notMailed: "a server is always on, and reads no letters"},
 

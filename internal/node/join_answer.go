@@ -82,10 +82,10 @@ func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, addres
 	if own := request.GetOwn(); own != nil {
 		return join.AnswerToPrompt(d.ownChats.HandleOwnChat(ctx, from, profile.NewReturn(own)))
 	}
-	if place := request.GetPlace(); place != nil {
-		return join.AnswerToPrompt(d.vacancies.HandleVacancy(from, place))
+	if offer := request.GetVacancy(); offer != nil {
+		return join.AnswerToPrompt(d.vacancies.HandleVacancy(from, offer))
 	}
-	if request.GetRequest() == nil && request.GetCard() == nil {
+	if request.GetRequest() == nil && request.GetAdvert() == nil {
 		return d.door.AnswerLobbyQuery(ctx, address)
 	}
 	return d.door.HandleRequest(ctx, hold, from, address, request)

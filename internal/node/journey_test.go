@@ -309,7 +309,7 @@ func TestADeviceKeepsItsTimesToItself(t *testing.T) {
 			journeyOf(t, bo, chat, message).lacks("Cy hidden").omits(cy)
 			journeyOf(t, cy, chat, message).lacks("").step(cy, demes.StepSettled)
 		}
-		for _, note := range adas.question(bo, chat, meanwhile).GetNotes() {
+		for _, note := range adas.question(bo, chat, meanwhile).GetTimings() {
 			if wire.Device(note.GetPeer()) == cy.DeviceID {
 				t.Errorf("Bo tells of Cy: %v", note)
 			}
@@ -343,7 +343,7 @@ func TestAJourneyTellsNothingThatAUserHasHidden(t *testing.T) {
 		}
 		lack := func(what string, got *wire.JourneyAnswer, want wire.JourneyAnswer_Lack) {
 			t.Helper()
-			if got.GetLack() != want || len(got.GetNotes())+len(got.GetPermit()) > 0 {
+			if got.GetLack() != want || len(got.GetTimings())+len(got.GetPermit()) > 0 {
 				t.Errorf("%s: the answer is %v, want only %v", what, got, want)
 			}
 		}
@@ -386,7 +386,7 @@ func TestAJourneyTellsNothingThatAUserHasHidden(t *testing.T) {
 		box.Enter(link)
 		time.Sleep(time.Second)
 		last := say(di)
-		if boxs.question(cy, chat, last) != nil || dis.question(cy, chat, last).GetNotes() == nil {
+		if boxs.question(cy, chat, last) != nil || dis.question(cy, chat, last).GetTimings() == nil {
 			t.Error("a keeper is answered, or a member is not")
 		}
 		w.Group("Swans", cy, di) // so that the two stay connected

@@ -29,7 +29,7 @@ func (l laggingTransport) Send(to demes.DeviceID, frame []byte) bool {
 }
 
 func (l laggingTransport) Join(ctx context.Context, to wire.Target, raw []byte) ([]byte, demes.DeviceID, error) {
-	if ask := (&wire.JoinAsk{}); wire.Unmarshal(raw, ask) == nil && ask.GetCard() != nil {
+	if ask := (&wire.JoinAsk{}); wire.Unmarshal(raw, ask) == nil && ask.GetAdvert() != nil {
 		l.visits.Add(1)
 	}
 	return l.Transport.Join(ctx, to, raw)

@@ -55,7 +55,7 @@ type pushPart struct {
 func (p *pushPart) Before(c *chat.Chat, _ demes.Now) { p.waking.Prepare(c, p.feed.Mute()) }
 
 func (p *pushPart) Continue(c *chat.Chat) (again bool) {
-	return p.waking.Resubscribe(c, p.feed.Mute()) || p.waking.SealPreview(c, p.feed.Preview)
+	return p.waking.Resubscribe(c, p.feed.Mute()) || p.waking.SealExcerpt(c, p.feed.Excerpt)
 }
 
 func (p *pushPart) After(c *chat.Chat) { p.waking.Update(c) }

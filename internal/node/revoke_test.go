@@ -349,7 +349,7 @@ func TestAnOfferedPlaceLeadsOnlyIntoAChatOfTheAccount(t *testing.T) {
 		id, from, to := parse(v.ID), ana.device(), ben.device()
 		offer := func() wire.JoinAnswer_State {
 			place := &wire.AddedChat{Chat: id[:], Suite: 0xF04F, Title: v.Title, Contacts: []*wire.Contact{{Device: from[:], Name: "ana", Addresses: []string{from.String()}}}}
-			raw, _, err := ana.endpoint.Join(t.Context(), wire.Target{Device: to[:]}, wire.Marshal(&wire.JoinAsk{Place: place}))
+			raw, _, err := ana.endpoint.Join(t.Context(), wire.Target{Device: to[:]}, wire.Marshal(&wire.JoinAsk{Vacancy: place}))
 			answer := &wire.JoinAnswer{}
 			if err := errors.Join(err, wire.Unmarshal(raw, answer)); err != nil {
 				t.Fatal(err)

@@ -291,8 +291,8 @@ func TestACardTellsAStrangerNothing(t *testing.T) {
 		id, all := w.group("Alice", "Bob")
 		stranger, guess := w.add("Mallory").device(), demes.Sum(id[:])
 		ask := func(chat, proof []byte) []byte {
-			card := &wire.Card{Chat: chat, Proof: proof, Head: &wire.Head{Line: 1}, Followers: 2, People: 9, Knows: true, Heeds: true, Name: "Mallory"}
-			return all[0].handler.HandleJoin(t.Context(), stranger, stranger.String(), wire.Marshal(&wire.JoinAsk{Card: card}))
+			advert := &wire.Advert{Chat: chat, Proof: proof, Head: &wire.Head{Line: 1}, Followers: 2, People: 9, Knows: true, Heeds: true, Name: "Mallory"}
+			return all[0].handler.HandleJoin(t.Context(), stranger, stranger.String(), wire.Marshal(&wire.JoinAsk{Advert: advert}))
 		}
 		for _, proof := range [][]byte{nil, id[:], guess[:]} {
 			if known, unknown := ask(id[:], proof), ask(guess[:], proof); !bytes.Equal(known, unknown) {

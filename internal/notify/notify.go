@@ -27,8 +27,8 @@ const (
 	maxOffers = 64
 )
 
-// Place identifies a notify event in the live stream.
-type Place struct {
+// StreamID identifies a notify event in the live stream.
+type StreamID struct {
 	Run string
 	Seq uint64
 }
@@ -60,7 +60,7 @@ type Chooser struct {
 
 // round is the choice for one notification. Chooser.mu guards it.
 type round struct {
-	place    Place
+	id       StreamID
 	until    time.Time
 	offers   []*Offer
 	answered chan struct{}     // closed when all pages have answered
@@ -78,8 +78,8 @@ func NewChooser(pages func() int, hasSystem bool) *Chooser {
 
 // Answer records a page's offer to show a notification, waits for the other pages, and reports whether this page
 // should notify the user.
-func (c *Chooser) Answer(ctx context.Context, place Place, offer Offer) (tells bool) {
-	r := c.join(place, &offer)
+func (c *Chooser) Answer(ctx context.Context, id StreamID, offer Offer) (tells bool) {
+	r := c.join(id, &offer)
 	if !r.wait(ctx) || c.choose(r, offer.Screen) != &offer {
 		return false
 	}
@@ -97,8 +97,8 @@ func (c *Chooser) Answer(ctx context.Context, place Place, offer Offer) (tells b
 // NotifySystem calls show to display a system notification, unless a page on the node's own screen notifies the
 // user, and reports whether either did. If unseen is set, the user is known to see no page, and none is waited
 // for. Call it once per event.
-func (c *Chooser) NotifySystem(ctx context.Context, place Place, unseen bool, show func() (shown bool)) (told bool) {
-	r := c.join(place, nil)
+func (c *Chooser) NotifySystem(ctx context.Context, id StreamID, unseen bool, show func() (shown bool)) (told bool) {
+	r := c.join(id, nil)
 	defer close(r.systemDone)
 	if !unseen && !r.wait(ctx) {
 		return false
@@ -111,11 +111,11 @@ func (c *Chooser) NotifySystem(ctx context.Context, place Place, unseen bool, sh
 }
 
 // join returns the round of a notification, with one more offer if there is one.
-func (c *Chooser) join(place Place, offer *Offer) *round {
+func (c *Chooser) join(id StreamID, offer *Offer) *round {
 	pages := c.pages()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := c.roundAt(place)
+	r := c.roundAt(id)
 	if offer != nil && len(r.offers) < maxOffers {
 		r.offers = append(r.offers, offer)
 	}
@@ -129,12 +129,12 @@ func (c *Chooser) join(place Place, offer *Offer) *round {
 	return r
 }
 
-func (c *Chooser) roundAt(place Place) *round {
-	if at := slices.IndexFunc(c.rounds, func(r *round) bool { return r.place == place }); at >= 0 {
+func (c *Chooser) roundAt(id StreamID) *round {
+	if at := slices.IndexFunc(c.rounds, func(r *round) bool { return r.id == id }); at >= 0 {
 		return c.rounds[at]
 	}
 	r := &round{
-		place: place, until: time.Now().Add(OfferTimeout), chosen: map[string]*Offer{},
+		id: id, until: time.Now().Add(OfferTimeout), chosen: map[string]*Offer{},
 		answered: make(chan struct{}), systemDone: make(chan struct{}),
 	}
 	c.rounds = append(c.rounds[max(0, len(c.rounds)+1-maxRounds):], r)

@@ -31,12 +31,12 @@ func TestEachScreenIsToldOnce(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c, place := NewChooser(func() int { return len(test.pages) }, test.system != "missing"), Place{"run", 7}
+				c, id := NewChooser(func() int { return len(test.pages) }, test.system != "missing"), StreamID{"run", 7}
 				var all sync.WaitGroup
 				told := make([]string, len(test.pages)+1)
 				if test.system != "missing" {
 					all.Go(func() {
-						c.NotifySystem(t.Context(), place, test.system == "hidden", func() bool {
+						c.NotifySystem(t.Context(), id, test.system == "hidden", func() bool {
 							if test.system != "fails" {
 								told[len(test.pages)] = "system"
 							}
@@ -51,7 +51,7 @@ func TestEachScreenIsToldOnce(t *testing.T) {
 							time.Sleep(time.Minute)
 							offer.Can = Allowed
 						}
-						if c.Answer(t.Context(), place, offer) {
+						if c.Answer(t.Context(), id, offer) {
 							told[i] = fmt.Sprint("page ", i)
 						}
 					})

@@ -23,7 +23,7 @@ func refuseOutdatedGuest(raw []byte) []byte {
 	if wire.Unmarshal(raw, ask) != nil {
 		return nil
 	}
-	isMember := ask.GetReturns() || ask.GetCard() != nil
+	isMember := ask.GetReturns() || ask.GetAdvert() != nil
 	if ask.GetRequest() == nil || isMember {
 		return nil
 	}

@@ -205,7 +205,7 @@ func TestTheRetiredJoinProtocolOnlyRefusesGuests(t *testing.T) {
 	}{
 		"a guest":                    {&wire.JoinAsk{Request: request}, refusal},
 		"a device that returns":      {&wire.JoinAsk{Request: request, Returns: true}, nil},
-		"a device that enters again": {&wire.JoinAsk{Request: request, Card: &wire.Card{}}, nil},
+		"a device that enters again": {&wire.JoinAsk{Request: request, Advert: &wire.Advert{}}, nil},
 		"an offer of a further chat": {&wire.JoinAsk{Offer: &wire.Link{}}, nil},
 	} {
 		stranger := newAttacker(t, nil)

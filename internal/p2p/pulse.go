@@ -149,7 +149,7 @@ func (p *keepAlive) step(activity linkActivity, state *wire.Sleep) (msg *wire.Sl
 	p.updateRole()
 	if p.running && timing.Elapsed(p.last) > p.cycleLength()+p.period()+p.sleep.period.replyTimeout {
 		if p.sleep.IsAsleep() {
-			p.link.pair.t.reach.HandleMove()
+			p.link.pair.t.reach.HandleNetworkChange()
 		}
 		return nil, 0, errFrozen // the other side has given up
 	}
@@ -260,8 +260,8 @@ func (k *knockListeners) handleKnock(from netip.AddrPort) {
 func (p *keepAlive) period() time.Duration {
 	periods := p.sleep.period.periods
 	period := periods[0]
-	for _, note := range []*wire.Sleep{p.link.pair.sleepState.Load(), p.link.sleepStream.remoteState.Load()} {
-		if ms := note.GetPeriodMs(); ms > 0 {
+	for _, notice := range []*wire.Sleep{p.link.pair.sleepState.Load(), p.link.sleepStream.remoteState.Load()} {
+		if ms := notice.GetPeriodMs(); ms > 0 {
 			period = min(period, max(time.Duration(ms)*time.Millisecond, periods[len(periods)-1]))
 		}
 	}

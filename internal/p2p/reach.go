@@ -42,7 +42,7 @@ type natMembers struct{ t *Transport }
 
 func (m natMembers) IsMember(id peer.ID) bool { return m.t.gater.IsMember(id) }
 func (m natMembers) Announce()                { m.t.announceAddresses() }
-func (m natMembers) HandleMove()              { m.t.handleAddressChange() }
+func (m natMembers) HandleNetworkChange()     { m.t.handleAddressChange() }
 func (m natMembers) HandleNewRelay()          { m.t.redialDisconnected() }
 
 // Links lists the direct connections to members, omitting browsers and members in low-power mode.

@@ -247,8 +247,8 @@ func (p *pair) view() peerView {
 	}
 	view.link, view.linkPending = p.active, p.hasPendingLink()
 	for _, l := range p.links {
-		if note := l.sleepStream.remoteState.Load(); !l.isDead() && note.GetSeq() > view.remoteState.GetSeq() {
-			view.remoteState = note
+		if notice := l.sleepStream.remoteState.Load(); !l.isDead() && notice.GetSeq() > view.remoteState.GetSeq() {
+			view.remoteState = notice
 		}
 	}
 	return view

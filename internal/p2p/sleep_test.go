@@ -268,7 +268,7 @@ func TestAMinderRelaysOnlyToSleepersAndWithinTheirChats(t *testing.T) {
 }
 
 func TestBadNotesEndTheLink(t *testing.T) {
-	for name, note := range map[string][]byte{
+	for name, notice := range map[string][]byte{
 		"garbage":        {0xff},
 		"too long":       make([]byte, 17<<10),
 		"too many wards": wire.Marshal(&wire.Sleep{Seq: 1, Wards: make([]uint32, 1025)}),
@@ -284,7 +284,7 @@ func TestBadNotesEndTheLink(t *testing.T) {
 				t.Fatal(err)
 			}
 			began := time.Now()
-			_, _ = s.Write(prefixed(note)) // the link may end before all is written
+			_, _ = s.Write(prefixed(notice)) // the link may end before all is written
 			d.Await(t, member.id, "the end of the link", func(h transporttest.Observed) bool { return !h.Connected })
 			if took := time.Since(began); took > 8*time.Second {
 				t.Errorf("the link ended after %s, as it would without beats", took)

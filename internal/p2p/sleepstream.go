@@ -141,13 +141,13 @@ func (n *sleepStream) writeLoop(out *framing.Writer) error {
 		if state.GetSeq() <= said {
 			state = nil
 		}
-		note, wait, err := pulse.step(n.drainActivity(), state)
+		notice, wait, err := pulse.step(n.drainActivity(), state)
 		if err != nil {
 			return err
 		}
-		if note != nil {
-			said = max(said, note.GetSeq())
-			raw := wire.Marshal(note)
+		if notice != nil {
+			said = max(said, notice.GetSeq())
+			raw := wire.Marshal(notice)
 			l.tapMessage(traffic.Out, traffic.Sleep, raw)
 			if err := out.Send(raw); err != nil {
 				return err
@@ -198,21 +198,21 @@ func (t *Transport) serveSleepStream(stream network.Stream) {
 // handleMessage decodes and validates a keep-alive message from the peer, and records it as a sign of life. If the
 // message carries a newer power and relay status, that status is stored.
 func (n *sleepStream) handleMessage(raw []byte) error {
-	note := &wire.Sleep{}
-	if err := wire.Unmarshal(raw, note); err != nil {
+	notice := &wire.Sleep{}
+	if err := wire.Unmarshal(raw, notice); err != nil {
 		return err
 	}
-	if max(len(note.GetWards()), len(note.GetApart())) > maxWards {
+	if max(len(notice.GetWards()), len(notice.GetApart())) > maxWards {
 		return framing.ErrOversized
 	}
 	n.received.Add(1)
-	isState := note.GetSeq() > n.remoteState.Load().GetSeq()
+	isState := notice.GetSeq() > n.remoteState.Load().GetSeq()
 	if isState {
-		n.remoteState.Store(note)
+		n.remoteState.Store(notice)
 	}
 	n.recordActivity(func(got *linkActivity) {
-		got.unsolicited = got.unsolicited || got.receivedAt.IsZero() && !note.GetAnswer()
-		got.receivedAt, got.replyWanted = time.Now(), got.replyWanted || note.GetAsk()
+		got.unsolicited = got.unsolicited || got.receivedAt.IsZero() && !notice.GetAnswer()
+		got.receivedAt, got.replyWanted = time.Now(), got.replyWanted || notice.GetAsk()
 	})
 	// A phone's own timers may be suspended, so each pulse triggers a check of its relay reservations.
 	if s := n.link.pair.t.sleep; isState || s.IsAsleep() {

@@ -25,8 +25,8 @@ func (s *Sender) follow(ctx context.Context, events <-chan demes.LiveEvent) {
 		count := 0
 		for event := range events {
 			count++
-			if note, is := event.Detail.(demes.NotifyView); is {
-				s.enqueue(event.Chat, note, event.Seq)
+			if notice, is := event.Detail.(demes.NotifyView); is {
+				s.enqueue(event.Chat, notice, event.Seq)
 			}
 		}
 		if ctx.Err() != nil || count <= 1 { // a closed node only greets; else this was too slow
@@ -36,15 +36,15 @@ func (s *Sender) follow(ctx context.Context, events <-chan demes.LiveEvent) {
 	}
 }
 
-func (s *Sender) enqueue(chat string, note demes.NotifyView, seq uint64) {
-	if note.Disappears {
-		note.Text = "" // the service and the system keep what they get
+func (s *Sender) enqueue(chat string, notice demes.NotifyView, seq uint64) {
+	if notice.Disappears {
+		notice.Text = "" // the service and the system keep what they get
 	}
 	now := time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, r := range s.receivers {
-		r.queue.add(chatBatch{chat, []timedNotification{{note, now, seq}}})
+		r.queue.add(chatBatch{chat, []timedNotification{{notice, now, seq}}})
 	}
 }
 
@@ -59,7 +59,7 @@ func (s *Sender) MarkShownLocally(chat string, seq uint64) {
 func (s *Sender) wasShownLocally(w chatBatch) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.shownLocally[w.chat] >= w.notes[len(w.notes)-1].seq
+	return s.shownLocally[w.chat] >= w.notices[len(w.notices)-1].seq
 }
 
 // pushBackoff spaces the retries after a temporary failure of the push service.
@@ -96,26 +96,26 @@ func (s *Sender) deliver(ctx context.Context, r *receiver) {
 // than pushDelay, the younger ones are queued again to wait their full delay, and isDue is false.
 func (s *Sender) popDue(ctx context.Context, q *queue) (next chatBatch, isDue bool) {
 	next, has := q.pop()
-	young := slices.IndexFunc(next.notes, func(note timedNotification) bool { return time.Since(note.at) < pushDelay })
-	if young < 0 || summarize(ctx, s.node, next.chat, next.notes[:young]).Count > 0 {
+	young := slices.IndexFunc(next.notices, func(notice timedNotification) bool { return time.Since(notice.at) < pushDelay })
+	if young < 0 || summarize(ctx, s.node, next.chat, next.notices[:young]).Count > 0 {
 		return next, has
 	}
-	q.add(chatBatch{next.chat, next.notes[young:]})
+	q.add(chatBatch{next.chat, next.notices[young:]})
 	return chatBatch{}, false
 }
 
 // send pushes a chat's queued notifications to a browser as one, unless they are obsolete, expired or already
 // shown there.
 func (s *Sender) send(ctx context.Context, r *receiver, w chatBatch) pushResult {
-	ttl := notificationTTL - time.Since(w.notes[len(w.notes)-1].at)
-	note := summarize(ctx, s.node, w.chat, w.notes)
+	ttl := notificationTTL - time.Since(w.notices[len(w.notices)-1].at)
+	notice := summarize(ctx, s.node, w.chat, w.notices)
 	to, by, isOn := s.target(r)
-	isObsolete := !isOn || note.Count == 0 || ttl <= 0
+	isObsolete := !isOn || notice.Count == 0 || ttl <= 0
 	if isObsolete || to.Local && s.wasShownLocally(w) {
 		return pushResult{}
 	}
-	title, text := s.options.Words(note, to.Language)
-	got := post(ctx, s.client, by, to, w.chat, notification{w.chat, title, text, to.Language, note.Silent, countUnread(ctx, s.node)}.encode(), ttl)
+	title, text := s.options.Words(notice, to.Language)
+	got := post(ctx, s.client, by, to, w.chat, notification{w.chat, title, text, to.Language, notice.Silent, countUnread(ctx, s.node)}.encode(), ttl)
 	if ctx.Err() == nil {
 		s.record(r, to, got)
 	}

@@ -36,13 +36,13 @@ func (n notification) encode() []byte {
 }
 
 // plainWords returns the default title and text of a notification, for when Options.Words is nil.
-func plainWords(note demes.NotifyView, _ string) (title, text string) {
-	return note.Title, note.From + ": " + note.Text
+func plainWords(notice demes.NotifyView, _ string) (title, text string) {
+	return notice.Title, notice.From + ": " + notice.Text
 }
 
 // summarize merges a chat's notifications that are still unread into one. Its count is 0 if there are none, or if
 // the chat is muted or blocked.
-func summarize(ctx context.Context, node Node, chat string, notes []timedNotification) (sum demes.NotifyView) {
+func summarize(ctx context.Context, node Node, chat string, notices []timedNotification) (sum demes.NotifyView) {
 	id, err := demes.ParseChatID(chat)
 	if err != nil {
 		return sum
@@ -54,18 +54,18 @@ func summarize(ctx context.Context, node Node, chat string, notes []timedNotific
 	if isSilent(view) {
 		return sum
 	}
-	for _, timed := range slices.Backward(notes) {
-		switch note := timed.NotifyView; {
-		case !isUnread(ctx, node, id, note, view.Desk.Read):
+	for _, timed := range slices.Backward(notices) {
+		switch notice := timed.NotifyView; {
+		case !isUnread(ctx, node, id, notice, view.Desk.Read):
 		case sum.Count == 0:
-			sum = note
-		case note.Corrects:
+			sum = notice
+		case notice.Corrects:
 		case sum.Corrects: // what it corrects was never pushed
-			sum.Corrects, sum.Silent = false, note.Silent
-		case note.Change == nil && sum.Change == nil:
-			sum.Count += note.Count
-		case note.Change == nil: // a message says more than that somebody has joined
-			sum = note
+			sum.Corrects, sum.Silent = false, notice.Silent
+		case notice.Change == nil && sum.Change == nil:
+			sum.Count += notice.Count
+		case notice.Change == nil: // a message says more than that somebody has joined
+			sum = notice
 		}
 	}
 	return sum
@@ -88,8 +88,8 @@ func countUnread(ctx context.Context, node Node) (count int) {
 
 // isUnread reports whether the message of a notification still exists and is unread. read is the position of the
 // last message read.
-func isUnread(ctx context.Context, node Node, chat demes.ChatID, note demes.NotifyView, read uint64) bool {
-	id, err := demes.ParseEventID(note.Message)
+func isUnread(ctx context.Context, node Node, chat demes.ChatID, notice demes.NotifyView, read uint64) bool {
+	id, err := demes.ParseEventID(notice.Message)
 	if err != nil {
 		return true // somebody has joined
 	}

@@ -40,7 +40,7 @@ type Options struct {
 	OnlyOwn    bool   // no other service is contacted
 
 	// Words returns the title and the text of a notification. nil: the notification's own are used.
-	Words     func(note demes.NotifyView, language string) (title, text string)
+	Words     func(notice demes.NotifyView, language string) (title, text string)
 	Transport http.RoundTripper // for tests; nil: the network
 }
 

@@ -42,8 +42,8 @@ func inScene(t *testing.T, test func(*testing.T, *scene)) {
 }
 
 func (s *scene) open() {
-	words := func(note demes.NotifyView, _ string) (string, string) {
-		return note.Title, fmt.Sprintf("%d %s: %s", note.Count, note.From, note.Text)
+	words := func(notice demes.NotifyView, _ string) (string, string) {
+		return notice.Title, fmt.Sprintf("%d %s: %s", notice.Count, notice.From, notice.Text)
 	}
 	isSignedIn := func(browser string) bool {
 		_, out := s.signedOut.Load(browser)

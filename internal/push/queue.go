@@ -20,8 +20,8 @@ type timedNotification struct {
 
 // chatBatch is the queued notifications of one chat, which become one push.
 type chatBatch struct {
-	chat  string
-	notes []timedNotification // oldest first; never empty
+	chat    string
+	notices []timedNotification // oldest first; never empty
 }
 
 // queue holds the pending pushes for one browser: at most one entry for each chat.
@@ -50,14 +50,14 @@ func (q *queue) add(w chatBatch) {
 }
 
 func merged(a, b chatBatch) chatBatch {
-	if b.notes[0].at.Before(a.notes[0].at) {
+	if b.notices[0].at.Before(a.notices[0].at) {
 		a, b = b, a
 	}
-	a.notes = slices.Concat(a.notes, b.notes)
-	for len(a.notes) > maxQueuedPerChat {
-		a.notes[1].Count += a.notes[0].Count
-		a.notes[1].at = a.notes[0].at
-		a.notes = a.notes[1:]
+	a.notices = slices.Concat(a.notices, b.notices)
+	for len(a.notices) > maxQueuedPerChat {
+		a.notices[1].Count += a.notices[0].Count
+		a.notices[1].at = a.notices[0].at
+		a.notices = a.notices[1:]
 	}
 	return a
 }
@@ -69,7 +69,7 @@ func (q *queue) since() (first time.Time, has bool) {
 	if len(q.chats) == 0 {
 		return first, false
 	}
-	return q.chats[0].notes[0].at, true
+	return q.chats[0].notices[0].at, true
 }
 
 // pop removes and returns the oldest entry. has is false if the queue is empty.

@@ -86,14 +86,14 @@ func (t *announcer) announceAll() {
 	maps.DeleteFunc(t.listeners, func(device demes.DeviceID, _ *listener) bool { _, is := in.Peers[device]; return !is })
 	var all sync.WaitGroup
 	defer all.Wait()
-	places := make(chan struct{}, maxConcurrentAnnounces)
+	semaphore := make(chan struct{}, maxConcurrentAnnounces)
 	for device, peer := range in.Peers {
 		withWanted := peer.Keeper && !d.Keeper
 		if l := t.beginAttempt(device, d.Network.IsUp(device), withWanted); l != nil {
 			t.next = time.Now().Add(time.Duration(len(in.Peers)) * announceIntervalPerMember)
-			places <- struct{}{}
+			semaphore <- struct{}{}
 			all.Go(func() {
-				defer func() { <-places }()
+				defer func() { <-semaphore }()
 				if t.announceTo(device, l, withWanted) == nil {
 					l.knows, l.linked, l.tries = l.tried, true, 0
 				}

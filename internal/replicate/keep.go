@@ -46,11 +46,11 @@ const (
 
 // fetchLoop fetches the files that this device should store, until the drive is closed.
 func (d *Drive) fetchLoop() {
-	places := make(chan struct{}, maxJobs)
+	semaphore := make(chan struct{}, maxJobs)
 	for {
 		news := d.watch()
 		rest := time.NewTimer(scanInterval)
-		if d.startJobs(d.jobsFor(d.filesToFetch(time.Now())), places, rest.C) {
+		if d.startJobs(d.jobsFor(d.filesToFetch(time.Now())), semaphore, rest.C) {
 			select {
 			case <-rest.C:
 			case <-d.ctx.Done():
@@ -64,10 +64,10 @@ func (d *Drive) fetchLoop() {
 
 // startJobs runs each job in a goroutine as soon as the semaphore places has a free slot. It returns false if the
 // timer over fires or the drive closes first.
-func (d *Drive) startJobs(jobs []job, places chan struct{}, over <-chan time.Time) bool {
+func (d *Drive) startJobs(jobs []job, semaphore chan struct{}, over <-chan time.Time) bool {
 	for _, j := range jobs {
 		select {
-		case places <- struct{}{}:
+		case semaphore <- struct{}{}:
 		case <-over:
 			return false
 		case <-d.ctx.Done():
@@ -75,7 +75,7 @@ func (d *Drive) startJobs(jobs []job, places chan struct{}, over <-chan time.Tim
 		}
 		j.setBatched(true)
 		d.work.Go(func() {
-			defer func() { <-places }()
+			defer func() { <-semaphore }()
 			if j.isBatch() {
 				j.fetchBatch()
 			} else {
@@ -197,14 +197,14 @@ func (d *Drive) isNext(in Chat, chat demes.ChatID, id demes.Hash) bool {
 	if len(people) == 1 && !people[in.Mine] {
 		missing = max(missing, 1) // all copies are with one person, who may leave
 	}
-	place := func(device demes.DeviceID, of demes.AccountID) []byte {
+	rank := func(device demes.DeviceID, of demes.AccountID) []byte {
 		sum := demes.Sum(id[:], device[:])
 		if people[of] {
 			return append([]byte{1}, sum[:]...)
 		}
 		return append([]byte{0}, sum[:]...)
 	}
-	mine := place(d.Self, in.Mine)
+	mine := rank(d.Self, in.Mine)
 	for device, peer := range in.Peers {
 		by := source{device, chat}
 		if missing <= 0 {
@@ -212,7 +212,7 @@ func (d *Drive) isNext(in Chat, chat demes.ChatID, id demes.Hash) bool {
 		}
 		online := in.indirect[device] || d.Network.IsUp(device)
 		canCopy := !peer.Keeper && !d.holds(by, id) && !d.lacksRoom(by, id)
-		if canCopy && online && bytes.Compare(place(device, peer.Account), mine) < 0 {
+		if canCopy && online && bytes.Compare(rank(device, peer.Account), mine) < 0 {
 			missing--
 		}
 	}

@@ -164,8 +164,8 @@ func (n *Node) pleads(door *Node, admission *wire.Admission) bool {
 		if returns {
 			ask = n.request(w.inviteKey(fmt.Appendf(nil, "own key %08d", w.now)))
 		}
-		ask.Returns, ask.Card = returns, cardOf(n, door.chat.Facts().Found(), 5)
-		ask.Card.Admission = admission
+		ask.Returns, ask.Advert = returns, advertOf(n, door.chat.Facts().Found(), 5)
+		ask.Advert.Admission = admission
 		for range 6 {
 			door.input(func() { door.chat.HandleJoinRequest(door.clock(), n.ID, "203.0.113.1", ask) })
 			w.Run(500)

@@ -63,10 +63,10 @@ func TestTheWarningOfARemovalInALostLineEnds(t *testing.T) {
 	removes(t, founder, removed)
 	awaits(t, w, 60_000, "the removed device is out", removed.chat.Facts().Gone)
 	w.Run(30_000)
-	note := founder.chat.Roster().Excluded().GetRemovals()[0].GetNote()
+	note := founder.chat.Roster().Excluded().GetRemovals()[0].GetProof()
 	removed.Crash()
 	lose(w, founder)
-	member.input(func() { member.chat.Membership().HandleRemovalNotes([]*wire.RemovalNote{note}) })
+	member.input(func() { member.chat.Membership().HandleRemovalProofs([]*wire.RemovalProof{note}) })
 	awaits(t, w, 60_000, "the warning", func() bool {
 		problem := member.chat.View().Problem
 		return problem != nil && strings.HasPrefix(problem.Title, "Removed, but still listed")
@@ -93,11 +93,11 @@ func TestWhoCatchesUpDoesNotWarnOfAnInvitedReturn(t *testing.T) {
 	w.Run(5_000)
 	removes(t, founder, out)
 	w.Run(30_000)
-	note := founder.chat.Roster().Excluded().GetRemovals()[0].GetNote()
+	note := founder.chat.Roster().Excluded().GetRemovals()[0].GetProof()
 	back.Crash()
 	lose(w, founder)
 	startAll(t, []*Node{behind})
-	behind.input(func() { behind.chat.Membership().HandleRemovalNotes([]*wire.RemovalNote{note}) })
+	behind.input(func() { behind.chat.Membership().HandleRemovalProofs([]*wire.RemovalProof{note}) })
 	w.Run(120_000)
 	if behind.chat.Facts().State().IsMember(out.ID) {
 		t.Fatalf("%s has not caught up: %v\n%s", behind.Name, w.Err(), w.Describe())

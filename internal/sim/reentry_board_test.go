@@ -14,7 +14,7 @@ func enterAsDiverged(t *testing.T, n, door *Node) {
 	t.Helper()
 	w, ask, head := n.world, n.request(nil), n.chat.Facts().State().Head
 	head.Hash = demes.Hash{1}
-	ask.Card = &wire.Card{Chat: w.Chat[:], Proof: wire.CardProof(n.chat.Facts().Found(), n.ID), Head: wire.PutHead(head)}
+	ask.Advert = &wire.Advert{Chat: w.Chat[:], Proof: wire.AdvertProof(n.chat.Facts().Found(), n.ID), Head: wire.PutHead(head)}
 	var answer *wire.JoinAnswer
 	door.input(func() { answer = door.chat.HandleJoinRequest(door.clock(), n.ID, "203.0.113.1", ask) })
 	next, err := chat.CheckAndEnter(n.config(), n.clock(), answer.GetBase(), w.Chat, nil, n.keys)

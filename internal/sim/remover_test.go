@@ -74,30 +74,30 @@ func TestARemovalOutlivesItsRemover(t *testing.T) {
 	}
 }
 
-// TestANoteNeedsTheRightToRemove shows a member notes that must not count, and then one that does.
-func TestANoteNeedsTheRightToRemove(t *testing.T) {
+// TestAProofNeedsTheRightToRemove shows a member proofs that must not count, and then one that does.
+func TestAProofNeedsTheRightToRemove(t *testing.T) {
 	w := live(t, 6, 4, lan)
 	a, b, c, x := w.Nodes[0], w.Nodes[1], w.Nodes[2], w.Nodes[3]
-	note := func(by, of *Node, chat demes.ChatID, later uint64) *wire.RemovalNote {
+	proof := func(by, of *Node, chat demes.ChatID, later uint64) *wire.RemovalProof {
 		return wire.SealRemoval(by.key, &wire.RemovalBody{Chat: chat[:], Device: of.ID[:], SinceIndex: b.chat.Facts().State().Members[of.ID].SinceIndex + later})
 	}
-	forged := note(c, x, w.Chat, 0)
+	forged := proof(c, x, w.Chat, 0)
 	forged.Device = a.ID[:]
-	for what, bad := range map[string]*wire.RemovalNote{
-		"a member's": note(c, x, w.Chat, 0), "against the founder": note(c, a, w.Chat, 0), "in the founder's name": forged,
-		"of another chat": note(a, x, demes.ChatID{1}, 0), "of another membership": note(a, x, w.Chat, 1), "empty": {},
+	for what, bad := range map[string]*wire.RemovalProof{
+		"a member's": proof(c, x, w.Chat, 0), "against the founder": proof(c, a, w.Chat, 0), "in the founder's name": forged,
+		"of another chat": proof(a, x, demes.ChatID{1}, 0), "of another membership": proof(a, x, w.Chat, 1), "empty": {},
 	} {
-		b.chat.Membership().HandleRemovalNotes([]*wire.RemovalNote{bad})
+		b.chat.Membership().HandleRemovalProofs([]*wire.RemovalProof{bad})
 		if len(b.chat.Roster().Excluded().GetRemovals()) > 0 {
 			t.Fatalf("a note counts that is %s", what)
 		}
 	}
-	many := append(make([]*wire.RemovalNote, wire.MaxNotes), note(a, x, w.Chat, 0))
-	b.chat.Membership().HandleRemovalNotes(many)
+	many := append(make([]*wire.RemovalProof, wire.MaxRemovalProofs), proof(a, x, w.Chat, 0))
+	b.chat.Membership().HandleRemovalProofs(many)
 	if b.chat.Roster().IsOut(x.ID) {
 		t.Fatal("a note counts beyond the limit")
 	}
-	b.chat.Membership().HandleRemovalNotes(many[1:])
+	b.chat.Membership().HandleRemovalProofs(many[1:])
 	if !b.chat.Roster().IsOut(x.ID) {
 		t.Error("the founder's note does not count")
 	}

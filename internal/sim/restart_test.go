@@ -222,7 +222,7 @@ func staysPut(t *testing.T, w *World, ms int64, nodes ...*Node) {
 	line := nodes[0].chat.Facts().State().Head.Line
 	for end := w.now + ms; w.now < end; w.Run(100) {
 		for _, n := range nodes {
-			if apart := n.chat.Recovery().Apart(); n.chat.Facts().Moving() || n.chat.Facts().State().Head.Line != line || apart != nil && apart.Step != demes.ApartConfirm || w.Err() != nil {
+			if apart := n.chat.Recovery().Apart(); n.chat.Facts().IsSwitchingLine() || n.chat.Facts().State().Head.Line != line || apart != nil && apart.Step != demes.ApartConfirm || w.Err() != nil {
 				t.Fatalf("%s leaves line %d unasked: %+v\n%s%v", n.Name, line, apart, w.Describe(), w.Err())
 			}
 		}
@@ -251,7 +251,7 @@ func TestWhomTheHostLocksOutGoesOnWithoutIt(t *testing.T) {
 func TestAHostThatWasGivenUpLuresNobodyToANewLine(t *testing.T) {
 	w, liar, victim := lockOut(t, 2)
 	b := boast(liar, victim)
-	b.card.Followers, b.card.People = 2, 2
+	b.advert.Followers, b.advert.People = 2, 2
 	staysPut(t, w, 2*recovery.AttemptTimeout, victim)
 }
 

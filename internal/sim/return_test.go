@@ -57,7 +57,7 @@ func TestACouncilThatCameApartIsReplaced(t *testing.T) {
 	if !w.Until(10_000, func() bool { return a.chat.Facts().State().Head.Line == 0 }) {
 		t.Fatal("she did not return")
 	}
-	c.input(func() { c.chat.Recovery().StartMove(line, rollback.Permit{}) })
+	c.input(func() { c.chat.Recovery().StartSwitch(line, rollback.Permit{}) })
 	goesOn(t, w)
 }
 

@@ -14,22 +14,22 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// boaster is a member that tells of a side which it has made up. A test writes its cards and states.
+// boaster is a member that tells of a side which it has made up. A test writes its adverts and states.
 type boaster struct {
 	*villain
-	found *wire.Event
-	card  *wire.Card
-	lines *wire.Lines
+	found  *wire.Event
+	advert *wire.Advert
+	lines  *wire.Lines
 }
 
-// cardOf returns a card with which a node says that it hosts a line alone.
-func cardOf(n *Node, found *wire.Event, line uint64) *wire.Card {
-	return &wire.Card{
-		Chat: n.world.Chat[:], Proof: wire.CardProof(found, n.ID), Head: &wire.Head{Line: line}, Followers: 1, People: 1, Heeds: true, Host: n.ID[:], Term: 1,
+// advertOf returns an advert with which a node says that it hosts a line alone.
+func advertOf(n *Node, found *wire.Event, line uint64) *wire.Advert {
+	return &wire.Advert{
+		Chat: n.world.Chat[:], Proof: wire.AdvertProof(found, n.ID), Head: &wire.Head{Line: line}, Followers: 1, People: 1, Heeds: true, Host: n.ID[:], Term: 1,
 	}
 }
 
-// boast takes over a node, which from now on only shows its card to some others, every second. They
+// boast takes over a node, which from now on only shows its advert to some others, every second. They
 // lose their links to it, so that their visits to it do not fail.
 func boast(n *Node, to ...*Node) *boaster {
 	w := n.world
@@ -41,7 +41,7 @@ func boast(n *Node, to ...*Node) *boaster {
 		delete(other.links, n.ID)
 		w.repeat(1_000, func() {
 			other.input(func() {
-				other.chat.HandleJoinRequest(other.clock(), n.ID, "203.0.113.1", &wire.JoinAsk{Card: proto.CloneOf(b.card)})
+				other.chat.HandleJoinRequest(other.clock(), n.ID, "203.0.113.1", &wire.JoinAsk{Advert: proto.CloneOf(b.advert)})
 			})
 		})
 	}
@@ -51,7 +51,7 @@ func boast(n *Node, to ...*Node) *boaster {
 // branch has the boaster tell of a line that begins at a head.
 func (b *boaster) branch(at demes.Head) {
 	raw, line := b.continuation(0, at, b.ID)
-	b.card, b.lines = cardOf(b.Node, b.found, line), &wire.Lines{Continuations: [][]byte{raw}}
+	b.advert, b.lines = advertOf(b.Node, b.found, line), &wire.Lines{Continuations: [][]byte{raw}}
 }
 
 // withoutMajority is a chat of five, of which only two are left who cannot elect a host.
@@ -120,7 +120,7 @@ func TestASideWithoutALogDoesNotHoldUpContinuing(t *testing.T) {
 					victim.chat.Links().HandleBeat(victim.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: w.Chat[:], Line: line, Term: 1, Host: host(v, lost)})
 				})
 			})
-			awaits(t, w, recovery.AttemptTimeout, "the victim sets out", func() bool { return victim.chat.Facts().Moving() })
+			awaits(t, w, recovery.AttemptTimeout, "the victim sets out", func() bool { return victim.chat.Facts().IsSwitchingLine() })
 			goesOnWhenOffered(t, w, victim, lost)
 		})
 	}
@@ -131,7 +131,7 @@ func TestInventedRanksOnlyCauseAQuestion(t *testing.T) {
 	liar := others(w, w.Host())[0]
 	honest := others(w, liar)
 	b := boast(liar, honest...)
-	b.card.Followers, b.card.People = 1_000, 1_000
+	b.advert.Followers, b.advert.People = 1_000, 1_000
 	staysPut(t, w, 3*recovery.AttemptTimeout, honest...)
 	for _, n := range honest {
 		if apart := n.chat.View().Apart; apart == nil || apart.Step != demes.ApartConfirm || w.named(apart.People[0].Device) != liar {
@@ -152,7 +152,7 @@ type falseState struct {
 type memberIn func(*Node) *wire.MemberState
 
 // lateDoor is a chat of four and a boaster, who has joined last and without the history. The second
-// member is shown its cards.
+// member is shown its adverts.
 func lateDoor(t *testing.T, settings demes.SettingsView) (*World, *boaster) {
 	t.Helper()
 	w := atRest(t, 9, 4, lan.Planted)
@@ -255,18 +255,18 @@ func (b *boaster) isRefusedUntilAgreed(t *testing.T, n *Node, lie falseState) {
 // welcomes answers a node's visit with a state, and reports whether the node would go on with it.
 func (b *boaster) welcomes(n *Node, lie falseState) bool {
 	s := proto.CloneOf(b.fold.Wire())
-	s.Line = b.card.GetHead().GetLine()
+	s.Line = b.advert.GetHead().GetLine()
 	if lie.alter != nil {
 		lie.alter(s, func(of *Node) *wire.MemberState {
 			return s.Members[slices.IndexFunc(s.Members, func(m *wire.MemberState) bool { return wire.Device(m.GetDevice()) == of.ID })]
 		})
 	}
 	base := &wire.Base{State: s, Tree: b.fold.Group.Tree(), Lines: b.lines, Found: b.found}
-	return n.chat.HandleVisitResponse(n.clock(), b.ID, &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Base: base, Card: b.card}) != nil
+	return n.chat.HandleVisitResponse(n.clock(), b.ID, &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Base: base, Advert: b.advert}) != nil
 }
 
-// TestCardsOfOutsidersCountForNothing shows cards to a device without a host, which would follow any member.
-func TestCardsOfOutsidersCountForNothing(t *testing.T) {
+// TestAdvertsOfOutsidersCountForNothing shows adverts to a device without a host, which would follow any member.
+func TestAdvertsOfOutsidersCountForNothing(t *testing.T) {
 	w := atRest(t, 10, 4, lan.Planted)
 	founder, n, member, x, outsider := w.Nodes[0], w.Nodes[1], w.Nodes[2], w.Nodes[3], newNode(w, 700)
 	removes(t, founder, x)
@@ -276,38 +276,38 @@ func TestCardsOfOutsidersCountForNothing(t *testing.T) {
 		other.Crash()
 	}
 	found := n.chat.Facts().Found()
-	shows := func(from *Node, proof []byte) (answer *wire.Card, counts bool) {
-		card := cardOf(from, found, 5)
-		card.Proof, card.Followers, card.People = proof, 2, 9
+	shows := func(from *Node, proof []byte) (answer *wire.Advert, counts bool) {
+		advert := advertOf(from, found, 5)
+		advert.Proof, advert.Followers, advert.People = proof, 2, 9
 		for range 2 * session.HostConfirmTimeout / 500 {
 			n.input(func() {
-				answer = n.chat.HandleJoinRequest(n.clock(), from.ID, "203.0.113.1", &wire.JoinAsk{Card: card}).GetCard()
+				answer = n.chat.HandleJoinRequest(n.clock(), from.ID, "203.0.113.1", &wire.JoinAsk{Advert: advert}).GetAdvert()
 			})
 			w.Run(500)
-			counts = counts || n.chat.Recovery().Apart() != nil || n.chat.Facts().Moving()
+			counts = counts || n.chat.Recovery().Apart() != nil || n.chat.Facts().IsSwitchingLine()
 		}
 		return answer, counts
 	}
 	for _, from := range []*Node{outsider, member} {
-		for _, proof := range [][]byte{nil, wire.CardProof(found, founder.ID)} {
+		for _, proof := range [][]byte{nil, wire.AdvertProof(found, founder.ID)} {
 			if answer, counts := shows(from, proof); answer != nil || counts {
-				t.Errorf("a card of %s without its proof counts: %v, and gets %v", from.Name, counts, answer)
+				t.Errorf("an advert of %s without its proof counts: %v, and gets %v", from.Name, counts, answer)
 			}
 		}
 	}
 	for _, from := range []*Node{x, outsider} { // the removed person can make a proof for any key
-		answer, counts := shows(from, wire.CardProof(found, from.ID))
-		rank := &wire.Card{
-			Chat: w.Chat[:], Proof: wire.CardProof(found, n.ID), Head: &wire.Head{}, Followers: answer.GetFollowers(), People: answer.GetPeople(), Out: from == x,
+		answer, counts := shows(from, wire.AdvertProof(found, from.ID))
+		rank := &wire.Advert{
+			Chat: w.Chat[:], Proof: wire.AdvertProof(found, n.ID), Head: &wire.Head{}, Followers: answer.GetFollowers(), People: answer.GetPeople(), Out: from == x,
 		}
 		if from == x {
 			rank.Removals = answer.GetRemovals() // its own
 		}
 		if counts || !proto.Equal(answer, rank) {
-			t.Errorf("the card of %s counts: %v, and gets %v, want only the rank", from.Name, counts, answer)
+			t.Errorf("the advert of %s counts: %v, and gets %v, want only the rank", from.Name, counts, answer)
 		}
 	}
-	if answer, counts := shows(member, wire.CardProof(found, member.ID)); !counts || answer.GetName() != n.Name || wire.GetHead(answer.GetHead()) != n.chat.Facts().State().Head {
-		t.Errorf("a member's card counts: %v, and gets %v", counts, answer)
+	if answer, counts := shows(member, wire.AdvertProof(found, member.ID)); !counts || answer.GetName() != n.Name || wire.GetHead(answer.GetHead()) != n.chat.Facts().State().Head {
+		t.Errorf("a member's advert counts: %v, and gets %v", counts, answer)
 	}
 }

@@ -129,14 +129,14 @@ func (f *Feed) notifyOfApps(c *chat.Chat, settled []journal.Entry) {
 			}
 			continue
 		}
-		note, wanted := f.prefs.appNotice(c, entry.Event)
+		notification, wanted := f.prefs.appNotice(c, entry.Event)
 		if !wanted {
 			continue
 		}
-		if v, known := f.findByString(c, note.Message); known && v.App != nil && v.App.Serial >= entry.Index {
-			note.Count += last.Count
-			note.Disappears = v.ExpiresAt != nil
-			last, at = notice{NotifyView: note, author: entry.Event.ID.Device, position: c.Facts().State().Position + 1}, time.UnixMilli(entry.LogMs)
+		if v, known := f.findByString(c, notification.Message); known && v.App != nil && v.App.Serial >= entry.Index {
+			notification.Count += last.Count
+			notification.Disappears = v.ExpiresAt != nil
+			last, at = notice{NotifyView: notification, author: entry.Event.ID.Device, position: c.Facts().State().Position + 1}, time.UnixMilli(entry.LogMs)
 		}
 	}
 	if last.Count > 0 {
@@ -157,9 +157,9 @@ func (f *Feed) notifyOfJoins(c *chat.Chat, changes []demes.ChangeView) {
 		}
 	}
 	for _, change := range joined[max(0, len(joined)-maxJoinNotifications):] {
-		note := demes.NotifyView{From: change.Member.Name, Text: "joined the chat", Count: 1, Change: &change}
+		notification := demes.NotifyView{From: change.Member.Name, Text: "joined the chat", Count: 1, Change: &change}
 		device, _ := demes.ParseDeviceID(change.Member.Device) // the chat wrote it
-		f.sendOrHold(c, change.At, notice{NotifyView: note, author: device, position: change.AfterPosition + 1})
+		f.sendOrHold(c, change.At, notice{NotifyView: notification, author: device, position: change.AfterPosition + 1})
 	}
 }
 
@@ -277,27 +277,27 @@ func (d *chatPrefs) readUpTo(c *chat.Chat) uint64 {
 
 // appNotice extracts the user notification from e, an event sent by an app embedded in the chat. wanted is false
 // if e has none for this user, or if the notification should be suppressed.
-func (d *chatPrefs) appNotice(c *chat.Chat, e *demes.Event) (note demes.NotifyView, wanted bool) {
+func (d *chatPrefs) appNotice(c *chat.Chat, e *demes.Event) (notification demes.NotifyView, wanted bool) {
 	said, err := wire.OpenContent(e, e.Plain)
 	notices := wire.UpdateEndingIn(said.GetAmend().GetAction()).GetNotices()
 	if err != nil || len(notices) == 0 {
-		return note, false
+		return notification, false
 	}
 	// The sender must be another person, and be allowed to alert the user.
 	if c.Roster().IsMine(e.ID.Device) || !c.Contents().Standing(e.ID.Device).Allows(policy.Alert) {
-		return note, false
+		return notification, false
 	}
 	app := wire.GetRef(said.GetAmend().GetTarget())
 	me := []demes.AccountID{d.cfg.Me.Account, activity.Address(c.Facts().ChatID(), app, d.cfg.Me.Account)}
 	for _, n := range notices {
 		toAll := len(n.GetAccount()) == 0
-		if mine := !toAll && slices.Contains(me, demes.AccountID(n.GetAccount())); !mine && (!toAll || note.Mention) {
+		if mine := !toAll && slices.Contains(me, demes.AccountID(n.GetAccount())); !mine && (!toAll || notification.Mention) {
 			continue
 		}
-		note = demes.NotifyView{
+		notification = demes.NotifyView{
 			From: c.Roster().PersonName(e.ID.Device), Text: n.GetText(), Message: app.String(), Mention: !toAll, Count: 1, Kind: demes.NotifyApp,
 		}
 	}
 	// The user's settings treat a notification addressed to this user like a mention.
-	return note, note.Count > 0 && d.wantsNotification(note.Mention)
+	return notification, notification.Count > 0 && d.wantsNotification(notification.Mention)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// maxNotifyText limits the message preview in a notification, in characters.
+// maxNotifyText limits the message excerpt in a notification, in characters.
 const maxNotifyText = 200
 
 // nouns holds the English singular and plural for each kind of attachment.
@@ -24,7 +24,7 @@ var nouns = map[demes.NotifyKind][2]string{
 	demes.NotifyFile:  {"file", "files"},
 }
 
-// quote builds a notification's preview of a message: its text or, failing that, a description of its attachments.
+// quote builds a notification's excerpt of a message: its text or, failing that, a description of its attachments.
 func quote(m demes.MessageView) demes.NotifyView {
 	n := demes.NotifyView{From: m.Author.Name, Message: m.ID, Kind: kindOf(m), Disappears: m.ExpiresAt != nil}
 	switch files := len(m.Files); {
@@ -48,9 +48,9 @@ func quote(m demes.MessageView) demes.NotifyView {
 	return n
 }
 
-// Preview returns what closed browsers may show of this device's message. ok is false if it is gone, disappears, has a
+// Excerpt returns what closed browsers may show of this device's message. ok is false if it is gone, disappears, has a
 // spoiler, or notifies nobody.
-func (f *Feed) Preview(c *chat.Chat, id demes.EventID) (p wire.Preview, ok bool) {
+func (f *Feed) Excerpt(c *chat.Chat, id demes.EventID) (p wire.Excerpt, ok bool) {
 	m, isKnown := f.find(c, id)
 	hasSpoiler := richtext.Masked(m.Text) != m.Text
 	notifies := isKnown && !m.Deleted && isWorthNotifying(m)
@@ -58,7 +58,7 @@ func (f *Feed) Preview(c *chat.Chat, id demes.EventID) (p wire.Preview, ok bool)
 		return p, false
 	}
 	n := quote(m)
-	return wire.Preview{Text: n.Text, Kind: n.Kind, Uncaptioned: n.Uncaptioned}, true
+	return wire.Excerpt{Text: n.Text, Kind: n.Kind, Uncaptioned: n.Uncaptioned}, true
 }
 
 // isWorthNotifying reports whether a message has a content, and is no import.

@@ -17,13 +17,13 @@ const maxCorrections = 5
 
 // shown is the chat's current notification, which may be on a screen.
 type shown struct {
-	notices     []notice         // notified but still unread, oldest first
-	note        demes.NotifyView // as it was published; its count is 0 if there is none
-	title       string           // of the chat at that time
-	covers      int              // how many notices it was made of
-	corrections int
-	stale       bool      // something has changed since it was derived
-	read        [2]uint64 // the read mark and the read-ahead version when it was derived
+	notices      []notice         // notified but still unread, oldest first
+	notification demes.NotifyView // as it was published; its count is 0 if there is none
+	title        string           // of the chat at that time
+	covers       int              // how many notices it was made of
+	corrections  int
+	stale        bool      // something has changed since it was derived
+	read         [2]uint64 // the read mark and the read-ahead version when it was derived
 }
 
 // appendNotices concatenates two lists of notification items and returns the last maxUnread items.
@@ -35,15 +35,15 @@ func appendNotices(to, more []notice) []notice {
 // summarize combines several notification items into one notification that quotes the last item. It applies the
 // user's sound and privacy settings. notices must not be empty.
 func (f *Feed) summarize(notices []notice) demes.NotifyView {
-	note := notices[len(notices)-1].NotifyView
-	note.Count += len(notices) - 1
-	note.Mention = slices.ContainsFunc(notices, func(n notice) bool { return n.Mention })
-	note.Title = f.shown.title
+	notification := notices[len(notices)-1].NotifyView
+	notification.Count += len(notices) - 1
+	notification.Mention = slices.ContainsFunc(notices, func(n notice) bool { return n.Mention })
+	notification.Title = f.shown.title
 	settings := f.all.notifySettings.get()
 	if f.shown.corrections >= maxCorrections && settings.Show == demes.ShowText {
-		settings.Show, note.Mention = demes.ShowName, false
+		settings.Show, notification.Mention = demes.ShowName, false
 	}
-	return applySettings(note, settings)
+	return applySettings(notification, settings)
 }
 
 // sendNotification publishes one user notification that covers all the given items, and unarchives the chat.
@@ -60,8 +60,8 @@ func (f *Feed) sendNotification(c *chat.Chat, notices []notice) {
 	}
 	s.notices, s.covers, s.corrections = appendNotices(s.notices, notices), len(notices), 0
 	s.title = cmp.Or(f.Last().Title, c.Facts().State().Title)
-	s.note = f.summarize(notices)
-	f.send(c, demes.LiveEvent{Type: eventNotify, Detail: s.note})
+	s.notification = f.summarize(notices)
+	f.send(c, demes.LiveEvent{Type: eventNotify, Detail: s.notification})
 	if f.prefs.unarchive() {
 		f.scheduleUpdate()
 	}
@@ -107,7 +107,7 @@ func (f *Feed) rebuildNotice(c *chat.Chat, m demes.MessageView, was *notice) not
 // covers have changed or been read.
 func (f *Feed) refreshNotification(c *chat.Chat) {
 	s, read := &f.shown, [2]uint64{f.prefs.readUpTo(c), c.Outbox().ReadMarks().ReadAheadVersion()}
-	if s.note.Count == 0 || !s.stale && s.read == read {
+	if s.notification.Count == 0 || !s.stale && s.read == read {
 		return
 	}
 	s.stale, s.read = false, read
@@ -119,16 +119,16 @@ func (f *Feed) refreshNotification(c *chat.Chat) {
 	}
 	covered := s.notices[max(0, len(s.notices)-s.covers):]
 	next := f.summarize(covered)
-	next.Silent = s.note.Silent
-	if next == s.note {
+	next.Silent = s.notification.Silent
+	if next == s.notification {
 		return
 	}
 	s.corrections++
 	if s.corrections >= maxCorrections {
 		s.covers, covered = 1, covered[len(covered)-1:]
 	}
-	s.note = f.summarize(covered)
-	next = s.note
+	s.notification = f.summarize(covered)
+	next = s.notification
 	next.Silent, next.Corrects = true, true
 	f.send(c, demes.LiveEvent{Type: eventNotify, Detail: next})
 }

@@ -8,12 +8,12 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-func TestAnAckWithTooManyPlacesIsRefused(t *testing.T) {
+func TestAnAckWithTooManyRunsIsRefused(t *testing.T) {
 	key, chat := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), demes.ChatID{1}
-	for places, want := range map[int]error{36: nil, MaxHeadBody: ErrTooLarge} {
-		ack := SealAck(key, &HeadBody{Chat: chat[:], Head: PutHead(demes.Head{Index: 1}), Places: make([]uint64, places)})
+	for packed, want := range map[int]error{36: nil, MaxHeadBody: ErrTooLarge} {
+		ack := SealAck(key, &HeadBody{Chat: chat[:], Head: PutHead(demes.Head{Index: 1}), Runs: make([]uint64, packed)})
 		if _, err := (Checker{}).OpenAck(ack, chat); !errors.Is(err, want) {
-			t.Errorf("%d numbers: %v, want %v", places, err, want)
+			t.Errorf("%d numbers: %v, want %v", packed, err, want)
 		}
 	}
 }

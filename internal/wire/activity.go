@@ -155,11 +155,11 @@ func checkAppTexts(u *AppUpdate) error {
 // ValidHref reports whether a text names a place in a mini app. It is relative to the app's
 // folder, and cannot lead out of it.
 func ValidHref(text string) bool {
-	place, err := url.Parse(text)
+	packed, err := url.Parse(text)
 	if err != nil || !validLine(text, MaxAppHref) {
 		return false
 	}
-	isRelative := place.Scheme == "" && place.Host == "" && place.User == nil
-	escapes := strings.HasPrefix(text, "/") || strings.Contains(text, `\`) || slices.Contains(strings.Split(place.Path, "/"), "..")
+	isRelative := packed.Scheme == "" && packed.Host == "" && packed.User == nil
+	escapes := strings.HasPrefix(text, "/") || strings.Contains(text, `\`) || slices.Contains(strings.Split(packed.Path, "/"), "..")
 	return isRelative && !escapes
 }

@@ -28,9 +28,9 @@ func OpenAdmission(m *Admission, chat demes.ChatID, device demes.DeviceID) (*Adm
 	return body, nil
 }
 
-// CardProof returns what shows that a device has the found event of a chat. Only members are given
-// that, and a link does not have it (spec/log.md#cards).
-func CardProof(found *Event, device demes.DeviceID) []byte {
+// AdvertProof returns what shows that a device has the found event of a chat. Only members are given
+// that, and a link does not have it (spec/log.md#adverts).
+func AdvertProof(found *Event, device demes.DeviceID) []byte {
 	sum := demes.Sum([]byte("DeMes 1 card\x00"), device[:], found.GetPayload())
 	return sum[:]
 }

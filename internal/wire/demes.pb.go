@@ -700,7 +700,7 @@ func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{175, 0}
 }
 
-// Why there are no notes, or not all.
+// Why there are no timings, or not all.
 type JourneyAnswer_Lack int32
 
 const (
@@ -2301,12 +2301,12 @@ func (*Start) Descriptor() ([]byte, []int) {
 // Commit changes members and keys.
 type Commit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`                             // that it ends
-	Changes       []*Change              `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"`                          // none: its author renews its keys, or a member rejoins
-	Mls           []byte                 `protobuf:"bytes,3,opt,name=mls,proto3" json:"mls,omitempty"`                                  // the MLS commit, a PublicMessage
-	Welcome       []byte                 `protobuf:"bytes,4,opt,name=welcome,proto3" json:"welcome,omitempty"`                          // the MLS Welcome for the added devices
-	RevokedOwn    bool                   `protobuf:"varint,5,opt,name=revoked_own,json=revokedOwn,proto3" json:"revoked_own,omitempty"` // its author has revoked its own invites from before the removals: its other ones stay
-	Notes         []*RemovalNote         `protobuf:"bytes,6,rep,name=notes,proto3" json:"notes,omitempty"`                              // for the people that it removes
+	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`                                     // that it ends
+	Changes       []*Change              `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"`                                  // none: its author renews its keys, or a member rejoins
+	Mls           []byte                 `protobuf:"bytes,3,opt,name=mls,proto3" json:"mls,omitempty"`                                          // the MLS commit, a PublicMessage
+	Welcome       []byte                 `protobuf:"bytes,4,opt,name=welcome,proto3" json:"welcome,omitempty"`                                  // the MLS Welcome for the added devices
+	RevokedOwn    bool                   `protobuf:"varint,5,opt,name=revoked_own,json=revokedOwn,proto3" json:"revoked_own,omitempty"`         // its author has revoked its own invites from before the removals: its other ones stay
+	RemovalProofs []*RemovalProof        `protobuf:"bytes,6,rep,name=removal_proofs,json=removalProofs,proto3" json:"removal_proofs,omitempty"` // for the people that it removes
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2376,9 +2376,9 @@ func (x *Commit) GetRevokedOwn() bool {
 	return false
 }
 
-func (x *Commit) GetNotes() []*RemovalNote {
+func (x *Commit) GetRemovalProofs() []*RemovalProof {
 	if x != nil {
-		return x.Notes
+		return x.RemovalProofs
 	}
 	return nil
 }
@@ -2518,7 +2518,7 @@ type KeeperChange struct {
 	//
 	//	*KeeperChange_Add
 	//	*KeeperChange_Remove
-	//	*KeeperChange_Moved
+	//	*KeeperChange_NewAddresses
 	Kind          isKeeperChange_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2579,10 +2579,10 @@ func (x *KeeperChange) GetRemove() []byte {
 	return nil
 }
 
-func (x *KeeperChange) GetMoved() *KeeperPlace {
+func (x *KeeperChange) GetNewAddresses() *KeeperAddresses {
 	if x != nil {
-		if x, ok := x.Kind.(*KeeperChange_Moved); ok {
-			return x.Moved
+		if x, ok := x.Kind.(*KeeperChange_NewAddresses); ok {
+			return x.NewAddresses
 		}
 	}
 	return nil
@@ -2600,18 +2600,18 @@ type KeeperChange_Remove struct {
 	Remove []byte `protobuf:"bytes,2,opt,name=remove,proto3,oneof"` // a device
 }
 
-type KeeperChange_Moved struct {
-	Moved *KeeperPlace `protobuf:"bytes,3,opt,name=moved,proto3,oneof"`
+type KeeperChange_NewAddresses struct {
+	NewAddresses *KeeperAddresses `protobuf:"bytes,3,opt,name=new_addresses,json=newAddresses,proto3,oneof"`
 }
 
 func (*KeeperChange_Add) isKeeperChange_Kind() {}
 
 func (*KeeperChange_Remove) isKeeperChange_Kind() {}
 
-func (*KeeperChange_Moved) isKeeperChange_Kind() {}
+func (*KeeperChange_NewAddresses) isKeeperChange_Kind() {}
 
-// KeeperPlace is where a keeper can be dialled.
-type KeeperPlace struct {
+// KeeperAddresses is where a keeper can be dialled.
+type KeeperAddresses struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
 	Addresses     []string               `protobuf:"bytes,2,rep,name=addresses,proto3" json:"addresses,omitempty"`
@@ -2619,20 +2619,20 @@ type KeeperPlace struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *KeeperPlace) Reset() {
-	*x = KeeperPlace{}
+func (x *KeeperAddresses) Reset() {
+	*x = KeeperAddresses{}
 	mi := &file_demes_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *KeeperPlace) String() string {
+func (x *KeeperAddresses) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*KeeperPlace) ProtoMessage() {}
+func (*KeeperAddresses) ProtoMessage() {}
 
-func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
+func (x *KeeperAddresses) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2644,19 +2644,19 @@ func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use KeeperPlace.ProtoReflect.Descriptor instead.
-func (*KeeperPlace) Descriptor() ([]byte, []int) {
+// Deprecated: Use KeeperAddresses.ProtoReflect.Descriptor instead.
+func (*KeeperAddresses) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{26}
 }
 
-func (x *KeeperPlace) GetDevice() []byte {
+func (x *KeeperAddresses) GetDevice() []byte {
 	if x != nil {
 		return x.Device
 	}
 	return nil
 }
 
-func (x *KeeperPlace) GetAddresses() []string {
+func (x *KeeperAddresses) GetAddresses() []string {
 	if x != nil {
 		return x.Addresses
 	}
@@ -2940,8 +2940,8 @@ type Removal struct {
 	By            []byte                 `protobuf:"bytes,5,opt,name=by,proto3" json:"by,omitempty"`                                    // the device that removed it
 	Line          uint64                 `protobuf:"varint,6,opt,name=line,proto3" json:"line,omitempty"`                               // where its commit settled last
 	Index         uint64                 `protobuf:"varint,7,opt,name=index,proto3" json:"index,omitempty"`                             // 0: it has not settled
-	Note          *RemovalNote           `protobuf:"bytes,8,opt,name=note,proto3" json:"note,omitempty"`                                // absent for one's own device, and if release 2 removed it
-	Heard         bool                   `protobuf:"varint,9,opt,name=heard,proto3" json:"heard,omitempty"`                             // it is known only from its note
+	Proof         *RemovalProof          `protobuf:"bytes,8,opt,name=proof,proto3" json:"proof,omitempty"`                              // absent for one's own device, and if release 2 removed it
+	Heard         bool                   `protobuf:"varint,9,opt,name=heard,proto3" json:"heard,omitempty"`                             // it is known only from its proof
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3025,9 +3025,9 @@ func (x *Removal) GetIndex() uint64 {
 	return 0
 }
 
-func (x *Removal) GetNote() *RemovalNote {
+func (x *Removal) GetProof() *RemovalProof {
 	if x != nil {
-		return x.Note
+		return x.Proof
 	}
 	return nil
 }
@@ -3039,8 +3039,8 @@ func (x *Removal) GetHeard() bool {
 	return false
 }
 
-// RemovalNote proves a removal to members whose log does not have it (spec/members.md#removals).
-type RemovalNote struct {
+// RemovalProof proves a removal to members whose log does not have it (spec/members.md#removals).
+type RemovalProof struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Body          []byte                 `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`     // RemovalBody
 	Device        []byte                 `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"` // of the remover
@@ -3049,20 +3049,20 @@ type RemovalNote struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *RemovalNote) Reset() {
-	*x = RemovalNote{}
+func (x *RemovalProof) Reset() {
+	*x = RemovalProof{}
 	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *RemovalNote) String() string {
+func (x *RemovalProof) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*RemovalNote) ProtoMessage() {}
+func (*RemovalProof) ProtoMessage() {}
 
-func (x *RemovalNote) ProtoReflect() protoreflect.Message {
+func (x *RemovalProof) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -3074,26 +3074,26 @@ func (x *RemovalNote) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use RemovalNote.ProtoReflect.Descriptor instead.
-func (*RemovalNote) Descriptor() ([]byte, []int) {
+// Deprecated: Use RemovalProof.ProtoReflect.Descriptor instead.
+func (*RemovalProof) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
-func (x *RemovalNote) GetBody() []byte {
+func (x *RemovalProof) GetBody() []byte {
 	if x != nil {
 		return x.Body
 	}
 	return nil
 }
 
-func (x *RemovalNote) GetDevice() []byte {
+func (x *RemovalProof) GetDevice() []byte {
 	if x != nil {
 		return x.Device
 	}
 	return nil
 }
 
-func (x *RemovalNote) GetSignature() []byte {
+func (x *RemovalProof) GetSignature() []byte {
 	if x != nil {
 		return x.Signature
 	}
@@ -5517,7 +5517,7 @@ type Continuation struct {
 	Base          *Head                  `protobuf:"bytes,3,opt,name=base,proto3" json:"base,omitempty"`      // the last entry that both lines share
 	First         []byte                 `protobuf:"bytes,4,opt,name=first,proto3" json:"first,omitempty"`    // the device that begins the line, as its only voter
 	Again         uint64                 `protobuf:"varint,5,opt,name=again,proto3" json:"again,omitempty"`   // number of lines that the device began there before
-	Heir          *Found                 `protobuf:"bytes,6,opt,name=heir,proto3" json:"heir,omitempty"`      // first is no member, and adopts restored notes: its certificate, name, addresses and new group
+	Heir          *Found                 `protobuf:"bytes,6,opt,name=heir,proto3" json:"heir,omitempty"`      // first is no member, and adopts restored notes to self: its certificate, name, addresses and new group
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6685,7 +6685,7 @@ type Base struct {
 	Title         *Retitled              `protobuf:"bytes,6,opt,name=title,proto3" json:"title,omitempty"`     // absent: the title is that of the found event
 	Read          uint64                 `protobuf:"varint,7,opt,name=read,proto3" json:"read,omitempty"`      // position up to which the joiner's person has read on other devices
 	Admission     *Admission             `protobuf:"bytes,8,opt,name=admission,proto3" json:"admission,omitempty"`
-	Removals      []*Removal             `protobuf:"bytes,9,rep,name=removals,proto3" json:"removals,omitempty"`     // the newest that have a note
+	Removals      []*Removal             `protobuf:"bytes,9,rep,name=removals,proto3" json:"removals,omitempty"`     // the newest that have a proof
 	Board         []*Retitled            `protobuf:"bytes,500,rep,name=board,proto3" json:"board,omitempty"`         // the changes of the board that are in force, without pins
 	Mailboxes     []*Mailbox             `protobuf:"bytes,501,rep,name=mailboxes,proto3" json:"mailboxes,omitempty"` // the box that is in force at the state, and later ones
 	unknownFields protoimpl.UnknownFields
@@ -6970,7 +6970,7 @@ type Frame struct {
 	//	*Frame_Offer
 	//	*Frame_Ways
 	//	*Frame_AccountSync
-	//	*Frame_Place
+	//	*Frame_Vacancy
 	//	*Frame_Server
 	//	*Frame_Prepared
 	//	*Frame_PreparedJoin
@@ -7340,10 +7340,10 @@ func (x *Frame) GetAccountSync() *AccountSync {
 	return nil
 }
 
-func (x *Frame) GetPlace() *AddedChat {
+func (x *Frame) GetVacancy() *AddedChat {
 	if x != nil {
-		if x, ok := x.Kind.(*Frame_Place); ok {
-			return x.Place
+		if x, ok := x.Kind.(*Frame_Vacancy); ok {
+			return x.Vacancy
 		}
 	}
 	return nil
@@ -7550,8 +7550,8 @@ type Frame_AccountSync struct {
 	AccountSync *AccountSync `protobuf:"bytes,83,opt,name=account_sync,json=accountSync,proto3,oneof"` // between the devices of one account; on a link it names no chat
 }
 
-type Frame_Place struct {
-	Place *AddedChat `protobuf:"bytes,84,opt,name=place,proto3,oneof"` // only in a Dispatch: a chat of a revoked device of the receiver's account
+type Frame_Vacancy struct {
+	Vacancy *AddedChat `protobuf:"bytes,84,opt,name=vacancy,proto3,oneof"` // only in a Dispatch: a chat of a revoked device of the receiver's account
 }
 
 type Frame_Server struct {
@@ -7646,7 +7646,7 @@ func (*Frame_Ways) isFrame_Kind() {}
 
 func (*Frame_AccountSync) isFrame_Kind() {}
 
-func (*Frame_Place) isFrame_Kind() {}
+func (*Frame_Vacancy) isFrame_Kind() {}
 
 func (*Frame_Server) isFrame_Kind() {}
 
@@ -7673,7 +7673,7 @@ type ServerOffer struct {
 	Room              ServerOffer_Room       `protobuf:"varint,13,opt,name=room,proto3,enum=demes.v1.ServerOffer_Room" json:"room,omitempty"`                       // for this chat's files and notes
 	CertificateEndsMs int64                  `protobuf:"varint,14,opt,name=certificate_ends_ms,json=certificateEndsMs,proto3" json:"certificate_ends_ms,omitempty"` // only while its renewal is overdue
 	Calls             *CallRelay             `protobuf:"bytes,15,opt,name=calls,proto3" json:"calls,omitempty"`
-	PreviewKeys       []*PreviewKey          `protobuf:"bytes,21,rep,name=preview_keys,json=previewKeys,proto3" json:"preview_keys,omitempty"` // of the other people's browsers
+	ExcerptKeys       []*ExcerptKey          `protobuf:"bytes,21,rep,name=excerpt_keys,json=excerptKeys,proto3" json:"excerpt_keys,omitempty"` // of the other people's browsers
 	LastPush          *PushResult            `protobuf:"bytes,22,opt,name=last_push,json=lastPush,proto3" json:"last_push,omitempty"`          // to the receiver's subscription
 	Ringing           *EventRef              `protobuf:"bytes,23,opt,name=ringing,proto3" json:"ringing,omitempty"`                            // the receiver's call, once a push service has accepted its push
 	unknownFields     protoimpl.UnknownFields
@@ -7780,9 +7780,9 @@ func (x *ServerOffer) GetCalls() *CallRelay {
 	return nil
 }
 
-func (x *ServerOffer) GetPreviewKeys() []*PreviewKey {
+func (x *ServerOffer) GetExcerptKeys() []*ExcerptKey {
 	if x != nil {
-		return x.PreviewKeys
+		return x.ExcerptKeys
 	}
 	return nil
 }
@@ -7862,8 +7862,8 @@ func (x *PushResult) GetAtMs() int64 {
 	return 0
 }
 
-// PreviewKey is the key to which previews for a browser are encrypted (server.md#previews).
-type PreviewKey struct {
+// ExcerptKey is the key to which excerpts for a browser are encrypted (server.md#excerpts).
+type ExcerptKey struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
 	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"` // an uncompressed point of P-256
@@ -7873,20 +7873,20 @@ type PreviewKey struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *PreviewKey) Reset() {
-	*x = PreviewKey{}
+func (x *ExcerptKey) Reset() {
+	*x = ExcerptKey{}
 	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *PreviewKey) String() string {
+func (x *ExcerptKey) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*PreviewKey) ProtoMessage() {}
+func (*ExcerptKey) ProtoMessage() {}
 
-func (x *PreviewKey) ProtoReflect() protoreflect.Message {
+func (x *ExcerptKey) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -7898,63 +7898,63 @@ func (x *PreviewKey) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use PreviewKey.ProtoReflect.Descriptor instead.
-func (*PreviewKey) Descriptor() ([]byte, []int) {
+// Deprecated: Use ExcerptKey.ProtoReflect.Descriptor instead.
+func (*ExcerptKey) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
-func (x *PreviewKey) GetDevice() []byte {
+func (x *ExcerptKey) GetDevice() []byte {
 	if x != nil {
 		return x.Device
 	}
 	return nil
 }
 
-func (x *PreviewKey) GetKey() []byte {
+func (x *ExcerptKey) GetKey() []byte {
 	if x != nil {
 		return x.Key
 	}
 	return nil
 }
 
-func (x *PreviewKey) GetNotAfterMs() int64 {
+func (x *ExcerptKey) GetNotAfterMs() int64 {
 	if x != nil {
 		return x.NotAfterMs
 	}
 	return 0
 }
 
-func (x *PreviewKey) GetSignature() []byte {
+func (x *ExcerptKey) GetSignature() []byte {
 	if x != nil {
 		return x.Signature
 	}
 	return nil
 }
 
-// Previews is the preview of one message, for several readers.
-type Previews struct {
+// Excerpts is the excerpt of one message, for several readers.
+type Excerpts struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Seq           uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"` // of the sender's message
 	Body          []byte                 `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
-	Readers       []*Previews_Reader     `protobuf:"bytes,3,rep,name=readers,proto3" json:"readers,omitempty"`
+	Readers       []*Excerpts_Reader     `protobuf:"bytes,3,rep,name=readers,proto3" json:"readers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Previews) Reset() {
-	*x = Previews{}
+func (x *Excerpts) Reset() {
+	*x = Excerpts{}
 	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Previews) String() string {
+func (x *Excerpts) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Previews) ProtoMessage() {}
+func (*Excerpts) ProtoMessage() {}
 
-func (x *Previews) ProtoReflect() protoreflect.Message {
+func (x *Excerpts) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -7966,26 +7966,26 @@ func (x *Previews) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Previews.ProtoReflect.Descriptor instead.
-func (*Previews) Descriptor() ([]byte, []int) {
+// Deprecated: Use Excerpts.ProtoReflect.Descriptor instead.
+func (*Excerpts) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
-func (x *Previews) GetSeq() uint64 {
+func (x *Excerpts) GetSeq() uint64 {
 	if x != nil {
 		return x.Seq
 	}
 	return 0
 }
 
-func (x *Previews) GetBody() []byte {
+func (x *Excerpts) GetBody() []byte {
 	if x != nil {
 		return x.Body
 	}
 	return nil
 }
 
-func (x *Previews) GetReaders() []*Previews_Reader {
+func (x *Excerpts) GetReaders() []*Excerpts_Reader {
 	if x != nil {
 		return x.Readers
 	}
@@ -7993,7 +7993,7 @@ func (x *Previews) GetReaders() []*Previews_Reader {
 }
 
 // What a device posts in its push box at a server (server.md#pushes).
-type PushNote struct {
+type PushMemo struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Chat           []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
 	Subscription   []byte                 `protobuf:"bytes,2,opt,name=subscription,proto3" json:"subscription,omitempty"`                               // a Subscription; empty: the sender wants no pushes for this chat
@@ -8006,34 +8006,34 @@ type PushNote struct {
 	Lasting        bool                   `protobuf:"varint,9,opt,name=lasting,proto3" json:"lasting,omitempty"`                                        // it is also for the sender's later chats at this server
 	Invited        [][]byte               `protobuf:"bytes,10,rep,name=invited,proto3" json:"invited,omitempty"`                                        // the devices for which a dispatch about another chat waits
 	ReturnKey      []byte                 `protobuf:"bytes,11,opt,name=return_key,json=returnKey,proto3" json:"return_key,omitempty"`                   // with subscription
-	Earlier        []uint64               `protobuf:"varint,12,rep,packed,name=earlier,proto3" json:"earlier,omitempty"`                                // with message: up to 99 messages before it that no note has named, oldest first
+	Earlier        []uint64               `protobuf:"varint,12,rep,packed,name=earlier,proto3" json:"earlier,omitempty"`                                // with message: up to 99 messages before it that no memo has named, oldest first
 	InvitedTo      [][]byte               `protobuf:"bytes,13,rep,name=invited_to,json=invitedTo,proto3" json:"invited_to,omitempty"`                   // for each of invited: that chat
 	AwaitedForJoin bool                   `protobuf:"varint,14,opt,name=awaited_for_join,json=awaitedForJoin,proto3" json:"awaited_for_join,omitempty"` // with awaited: somebody is joining
-	PreviewKey     *PreviewKey            `protobuf:"bytes,15,opt,name=preview_key,json=previewKey,proto3" json:"preview_key,omitempty"`                // with subscription
-	Previews       *Previews              `protobuf:"bytes,16,opt,name=previews,proto3" json:"previews,omitempty"`
+	ExcerptKey     *ExcerptKey            `protobuf:"bytes,15,opt,name=excerpt_key,json=excerptKey,proto3" json:"excerpt_key,omitempty"`                // with subscription
+	Excerpts       *Excerpts              `protobuf:"bytes,16,opt,name=excerpts,proto3" json:"excerpts,omitempty"`
 	Test           bool                   `protobuf:"varint,17,opt,name=test,proto3" json:"test,omitempty"` // with subscription: asks for a push now
 	// These hold for other devices than the sender, so they retire no field: those above are about its own subscription.
 	Read          []*Mark        `protobuf:"bytes,18,rep,name=read,proto3" json:"read,omitempty"`       // the last message that its person has read of each author, without hash
-	Mute          *PushNote_Mute `protobuf:"bytes,19,opt,name=mute,proto3" json:"mute,omitempty"`       // takes the mute over from limited
+	Mute          *PushMemo_Mute `protobuf:"bytes,19,opt,name=mute,proto3" json:"mute,omitempty"`       // takes the mute over from limited
 	Deleted       []*EventRef    `protobuf:"bytes,20,rep,name=deleted,proto3" json:"deleted,omitempty"` // up to 99 messages that it has deleted for everyone
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *PushNote) Reset() {
-	*x = PushNote{}
+func (x *PushMemo) Reset() {
+	*x = PushMemo{}
 	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *PushNote) String() string {
+func (x *PushMemo) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*PushNote) ProtoMessage() {}
+func (*PushMemo) ProtoMessage() {}
 
-func (x *PushNote) ProtoReflect() protoreflect.Message {
+func (x *PushMemo) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -8045,145 +8045,145 @@ func (x *PushNote) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use PushNote.ProtoReflect.Descriptor instead.
-func (*PushNote) Descriptor() ([]byte, []int) {
+// Deprecated: Use PushMemo.ProtoReflect.Descriptor instead.
+func (*PushMemo) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
-func (x *PushNote) GetChat() []byte {
+func (x *PushMemo) GetChat() []byte {
 	if x != nil {
 		return x.Chat
 	}
 	return nil
 }
 
-func (x *PushNote) GetSubscription() []byte {
+func (x *PushMemo) GetSubscription() []byte {
 	if x != nil {
 		return x.Subscription
 	}
 	return nil
 }
 
-func (x *PushNote) GetBlocked() [][]byte {
+func (x *PushMemo) GetBlocked() [][]byte {
 	if x != nil {
 		return x.Blocked
 	}
 	return nil
 }
 
-func (x *PushNote) GetHeld() []*Mark {
+func (x *PushMemo) GetHeld() []*Mark {
 	if x != nil {
 		return x.Held
 	}
 	return nil
 }
 
-func (x *PushNote) GetMessage() uint64 {
+func (x *PushMemo) GetMessage() uint64 {
 	if x != nil {
 		return x.Message
 	}
 	return 0
 }
 
-func (x *PushNote) GetAwaited() [][]byte {
+func (x *PushMemo) GetAwaited() [][]byte {
 	if x != nil {
 		return x.Awaited
 	}
 	return nil
 }
 
-func (x *PushNote) GetLimited() bool {
+func (x *PushMemo) GetLimited() bool {
 	if x != nil {
 		return x.Limited
 	}
 	return false
 }
 
-func (x *PushNote) GetAwaitsFirst() bool {
+func (x *PushMemo) GetAwaitsFirst() bool {
 	if x != nil {
 		return x.AwaitsFirst
 	}
 	return false
 }
 
-func (x *PushNote) GetLasting() bool {
+func (x *PushMemo) GetLasting() bool {
 	if x != nil {
 		return x.Lasting
 	}
 	return false
 }
 
-func (x *PushNote) GetInvited() [][]byte {
+func (x *PushMemo) GetInvited() [][]byte {
 	if x != nil {
 		return x.Invited
 	}
 	return nil
 }
 
-func (x *PushNote) GetReturnKey() []byte {
+func (x *PushMemo) GetReturnKey() []byte {
 	if x != nil {
 		return x.ReturnKey
 	}
 	return nil
 }
 
-func (x *PushNote) GetEarlier() []uint64 {
+func (x *PushMemo) GetEarlier() []uint64 {
 	if x != nil {
 		return x.Earlier
 	}
 	return nil
 }
 
-func (x *PushNote) GetInvitedTo() [][]byte {
+func (x *PushMemo) GetInvitedTo() [][]byte {
 	if x != nil {
 		return x.InvitedTo
 	}
 	return nil
 }
 
-func (x *PushNote) GetAwaitedForJoin() bool {
+func (x *PushMemo) GetAwaitedForJoin() bool {
 	if x != nil {
 		return x.AwaitedForJoin
 	}
 	return false
 }
 
-func (x *PushNote) GetPreviewKey() *PreviewKey {
+func (x *PushMemo) GetExcerptKey() *ExcerptKey {
 	if x != nil {
-		return x.PreviewKey
+		return x.ExcerptKey
 	}
 	return nil
 }
 
-func (x *PushNote) GetPreviews() *Previews {
+func (x *PushMemo) GetExcerpts() *Excerpts {
 	if x != nil {
-		return x.Previews
+		return x.Excerpts
 	}
 	return nil
 }
 
-func (x *PushNote) GetTest() bool {
+func (x *PushMemo) GetTest() bool {
 	if x != nil {
 		return x.Test
 	}
 	return false
 }
 
-func (x *PushNote) GetRead() []*Mark {
+func (x *PushMemo) GetRead() []*Mark {
 	if x != nil {
 		return x.Read
 	}
 	return nil
 }
 
-func (x *PushNote) GetMute() *PushNote_Mute {
+func (x *PushMemo) GetMute() *PushMemo_Mute {
 	if x != nil {
 		return x.Mute
 	}
 	return nil
 }
 
-func (x *PushNote) GetDeleted() []*EventRef {
+func (x *PushMemo) GetDeleted() []*EventRef {
 	if x != nil {
 		return x.Deleted
 	}
@@ -9199,8 +9199,8 @@ type HeadBody struct {
 	Term      uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`           // of the signer's leader; 0: in a Status, or stored by 0.0.7
 	Unsettled uint64                 `protobuf:"varint,4,opt,name=unsettled,proto3" json:"unsettled,omitempty"` // how many entries up to head the signer has not settled yet
 	Seated    bool                   `protobuf:"varint,5,opt,name=seated,proto3" json:"seated,omitempty"`       // the signer's Raft configuration is the settled council
-	// Index, slot and term of the first entry in each of the last runs up to head, oldest first (spec/log.md#places).
-	Places        []uint64 `protobuf:"varint,6,rep,packed,name=places,proto3" json:"places,omitempty"`
+	// Index, slot and term of the first entry in each of the last runs up to head, oldest first (spec/log.md#slot-ids).
+	Runs          []uint64 `protobuf:"varint,6,rep,packed,name=runs,proto3" json:"runs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9270,9 +9270,9 @@ func (x *HeadBody) GetSeated() bool {
 	return false
 }
 
-func (x *HeadBody) GetPlaces() []uint64 {
+func (x *HeadBody) GetRuns() []uint64 {
 	if x != nil {
-		return x.Places
+		return x.Runs
 	}
 	return nil
 }
@@ -9653,7 +9653,7 @@ type Revealed struct {
 	From          uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
 	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"` // the answer covers from to this index
 	Contents      []*Content             `protobuf:"bytes,3,rep,name=contents,proto3" json:"contents,omitempty"`
-	Removals      []*RemovalNote         `protobuf:"bytes,4,rep,name=removals,proto3" json:"removals,omitempty"` // as in Have: who gets a content learns who must not
+	Removals      []*RemovalProof        `protobuf:"bytes,4,rep,name=removals,proto3" json:"removals,omitempty"` // as in Have: who gets a content learns who must not
 	Sealed        []byte                 `protobuf:"bytes,5,opt,name=sealed,proto3" json:"sealed,omitempty"`     // in place of contents: a Revealed with only those, encrypted to the question's key
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9710,7 +9710,7 @@ func (x *Revealed) GetContents() []*Content {
 	return nil
 }
 
-func (x *Revealed) GetRemovals() []*RemovalNote {
+func (x *Revealed) GetRemovals() []*RemovalProof {
 	if x != nil {
 		return x.Removals
 	}
@@ -9786,11 +9786,11 @@ func (x *Content) GetPlain() []byte {
 }
 
 // Raft is a message of the council's Raft group. If the leader asked the sender to
-// campaign, the leader's signed note comes with it.
+// campaign, the leader's signed handover comes with it.
 type Raft struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Message       []byte                 `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
-	Note          *Handover              `protobuf:"bytes,2,opt,name=note,proto3" json:"note,omitempty"`
+	Handover      *Handover              `protobuf:"bytes,2,opt,name=handover,proto3" json:"handover,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9832,9 +9832,9 @@ func (x *Raft) GetMessage() []byte {
 	return nil
 }
 
-func (x *Raft) GetNote() *Handover {
+func (x *Raft) GetHandover() *Handover {
 	if x != nil {
-		return x.Note
+		return x.Handover
 	}
 	return nil
 }
@@ -10426,7 +10426,7 @@ type Have struct {
 	Lines          []byte                 `protobuf:"bytes,7,opt,name=lines,proto3" json:"lines,omitempty"`                                         // hash of the sender's Lines; empty: it knows none
 	Seatless       bool                   `protobuf:"varint,8,opt,name=seatless,proto3" json:"seatless,omitempty"`                                  // the sender may have forgotten how it voted in this line, so it does not vote
 	Version        *Version               `protobuf:"bytes,9,opt,name=version,proto3" json:"version,omitempty"`                                     // a letter names only the release; absent: an earlier protocol (spec/wire.md#versions)
-	Removals       []*RemovalNote         `protobuf:"bytes,10,rep,name=removals,proto3" json:"removals,omitempty"`                                  // that the receiver's log may lack
+	Removals       []*RemovalProof        `protobuf:"bytes,10,rep,name=removals,proto3" json:"removals,omitempty"`                                  // that the receiver's log may lack
 	Power          *Power                 `protobuf:"bytes,11,opt,name=power,proto3" json:"power,omitempty"`
 	Unseen         uint64                 `protobuf:"varint,12,opt,name=unseen,proto3" json:"unseen,omitempty"` // as in Marks
 	unknownFields  protoimpl.UnknownFields
@@ -10526,7 +10526,7 @@ func (x *Have) GetVersion() *Version {
 	return nil
 }
 
-func (x *Have) GetRemovals() []*RemovalNote {
+func (x *Have) GetRemovals() []*RemovalProof {
 	if x != nil {
 		return x.Removals
 	}
@@ -12349,7 +12349,7 @@ type LetterBody struct {
 	BelievesAccounts [][]byte               `protobuf:"bytes,28,rep,name=believes_accounts,json=believesAccounts,proto3" json:"believes_accounts,omitempty"` // with a join that returns: it also accepts the answer of their devices
 	Proof            *ProofLetter           `protobuf:"bytes,32,opt,name=proof,proto3" json:"proof,omitempty"`
 	Early            []*EarlyReceipt        `protobuf:"bytes,33,rep,name=early,proto3" json:"early,omitempty"`
-	GuestNote        []byte                 `protobuf:"bytes,34,opt,name=guest_note,json=guestNote,proto3" json:"guest_note,omitempty"` // alone, after its sender's join: a PushNote, encrypted to the server (server.md#guests)
+	GuestMemo        []byte                 `protobuf:"bytes,34,opt,name=guest_memo,json=guestMemo,proto3" json:"guest_memo,omitempty"` // alone, after its sender's join: a PushMemo, encrypted to the server (server.md#guests)
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -12587,9 +12587,9 @@ func (x *LetterBody) GetEarly() []*EarlyReceipt {
 	return nil
 }
 
-func (x *LetterBody) GetGuestNote() []byte {
+func (x *LetterBody) GetGuestMemo() []byte {
 	if x != nil {
-		return x.GuestNote
+		return x.GuestMemo
 	}
 	return nil
 }
@@ -12816,7 +12816,7 @@ type Expulsion struct {
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
 	Index         uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"` // where it went out
 	Left          bool                   `protobuf:"varint,3,opt,name=left,proto3" json:"left,omitempty"`   // its person has left
-	Note          *RemovalNote           `protobuf:"bytes,4,opt,name=note,proto3" json:"note,omitempty"`
+	Proof         *RemovalProof          `protobuf:"bytes,4,opt,name=proof,proto3" json:"proof,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12872,9 +12872,9 @@ func (x *Expulsion) GetLeft() bool {
 	return false
 }
 
-func (x *Expulsion) GetNote() *RemovalNote {
+func (x *Expulsion) GetProof() *RemovalProof {
 	if x != nil {
-		return x.Note
+		return x.Proof
 	}
 	return nil
 }
@@ -12954,7 +12954,7 @@ type Side struct {
 	Lines         *Lines                 `protobuf:"bytes,1,opt,name=lines,proto3" json:"lines,omitempty"` // up to 64 continuations, and the sender's stand
 	Host          []byte                 `protobuf:"bytes,2,opt,name=host,proto3" json:"host,omitempty"`
 	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`
-	Followers     uint32                 `protobuf:"varint,4,opt,name=followers,proto3" json:"followers,omitempty"` // as in Card
+	Followers     uint32                 `protobuf:"varint,4,opt,name=followers,proto3" json:"followers,omitempty"` // as in Advert
 	People        uint32                 `protobuf:"varint,5,opt,name=people,proto3" json:"people,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -14051,8 +14051,8 @@ type JoinAsk struct {
 	Returns       bool                   `protobuf:"varint,4,opt,name=returns,proto3" json:"returns,omitempty"`                            // the person was a member; if that is over, refuse this and do not treat it as a knock
 	Offer         *Link                  `protobuf:"bytes,5,opt,name=offer,proto3" json:"offer,omitempty"`                                 // instead of a request: an invite for the receiver (spec/members.md#offers)
 	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`                                     // instead of a request: a chat that the receiver has left with its person, who is back
-	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`                                 // instead of a request: a chat of a revoked device of the receiver's account
-	Card          *Card                  `protobuf:"bytes,9,opt,name=card,proto3" json:"card,omitempty"`                                   // alone, or with the request of a device that enters again
+	Vacancy       *AddedChat             `protobuf:"bytes,7,opt,name=vacancy,proto3" json:"vacancy,omitempty"`                             // instead of a request: a chat of a revoked device of the receiver's account
+	Advert        *Advert                `protobuf:"bytes,9,opt,name=advert,proto3" json:"advert,omitempty"`                               // alone, or with the request of a device that enters again
 	Revocations   []*Revocation          `protobuf:"bytes,10,rep,name=revocations,proto3" json:"revocations,omitempty"`                    // with the request of a device that returns: those of its account
 	BeganMs       int64                  `protobuf:"varint,11,opt,name=began_ms,json=beganMs,proto3" json:"began_ms,omitempty"`            // when the user began the join, by the joiner's clock; 0: just now
 	Serve         *ServeAsk              `protobuf:"bytes,12,opt,name=serve,proto3" json:"serve,omitempty"`                                // instead of a request
@@ -14133,16 +14133,16 @@ func (x *JoinAsk) GetOwn() *AddedChat {
 	return nil
 }
 
-func (x *JoinAsk) GetPlace() *AddedChat {
+func (x *JoinAsk) GetVacancy() *AddedChat {
 	if x != nil {
-		return x.Place
+		return x.Vacancy
 	}
 	return nil
 }
 
-func (x *JoinAsk) GetCard() *Card {
+func (x *JoinAsk) GetAdvert() *Advert {
 	if x != nil {
-		return x.Card
+		return x.Advert
 	}
 	return nil
 }
@@ -14175,8 +14175,8 @@ func (x *JoinAsk) GetAccountFile() *AccountFileAsk {
 	return nil
 }
 
-// Card is what a device says of its side of a chat, to a member who may be on another (spec/log.md#cards).
-type Card struct {
+// Advert is what a device says of its side of a chat, to a member who may be on another (spec/log.md#adverts).
+type Advert struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Chat      []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
 	Proof     []byte                 `protobuf:"bytes,2,opt,name=proof,proto3" json:"proof,omitempty"`          // that the sender is or was a member
@@ -14185,32 +14185,32 @@ type Card struct {
 	People    uint32                 `protobuf:"varint,5,opt,name=people,proto3" json:"people,omitempty"`       // who stand in that line
 	Knows     bool                   `protobuf:"varint,6,opt,name=knows,proto3" json:"knows,omitempty"`         // the receiver is a member in the sender's state
 	Out       bool                   `protobuf:"varint,7,opt,name=out,proto3" json:"out,omitempty"`             // it was one
-	Heeds     bool                   `protobuf:"varint,8,opt,name=heeds,proto3" json:"heeds,omitempty"`         // the receiver's card counts for the sender
+	Heeds     bool                   `protobuf:"varint,8,opt,name=heeds,proto3" json:"heeds,omitempty"`         // the receiver's advert counts for the sender
 	// Only for a receiver that the sender heeds:
-	Host          []byte         `protobuf:"bytes,9,opt,name=host,proto3" json:"host,omitempty"`
-	Term          uint64         `protobuf:"varint,10,opt,name=term,proto3" json:"term,omitempty"`
-	Admission     *Admission     `protobuf:"bytes,11,opt,name=admission,proto3" json:"admission,omitempty"` // of the sender
-	Name          string         `protobuf:"bytes,12,opt,name=name,proto3" json:"name,omitempty"`
-	Addresses     []string       `protobuf:"bytes,13,rep,name=addresses,proto3" json:"addresses,omitempty"`
-	Removals      []*RemovalNote `protobuf:"bytes,14,rep,name=removals,proto3" json:"removals,omitempty"` // for others, only the receiver's own
+	Host          []byte          `protobuf:"bytes,9,opt,name=host,proto3" json:"host,omitempty"`
+	Term          uint64          `protobuf:"varint,10,opt,name=term,proto3" json:"term,omitempty"`
+	Admission     *Admission      `protobuf:"bytes,11,opt,name=admission,proto3" json:"admission,omitempty"` // of the sender
+	Name          string          `protobuf:"bytes,12,opt,name=name,proto3" json:"name,omitempty"`
+	Addresses     []string        `protobuf:"bytes,13,rep,name=addresses,proto3" json:"addresses,omitempty"`
+	Removals      []*RemovalProof `protobuf:"bytes,14,rep,name=removals,proto3" json:"removals,omitempty"` // for others, only the receiver's own
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Card) Reset() {
-	*x = Card{}
+func (x *Advert) Reset() {
+	*x = Advert{}
 	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Card) String() string {
+func (x *Advert) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Card) ProtoMessage() {}
+func (*Advert) ProtoMessage() {}
 
-func (x *Card) ProtoReflect() protoreflect.Message {
+func (x *Advert) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -14222,103 +14222,103 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Card.ProtoReflect.Descriptor instead.
-func (*Card) Descriptor() ([]byte, []int) {
+// Deprecated: Use Advert.ProtoReflect.Descriptor instead.
+func (*Advert) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
-func (x *Card) GetChat() []byte {
+func (x *Advert) GetChat() []byte {
 	if x != nil {
 		return x.Chat
 	}
 	return nil
 }
 
-func (x *Card) GetProof() []byte {
+func (x *Advert) GetProof() []byte {
 	if x != nil {
 		return x.Proof
 	}
 	return nil
 }
 
-func (x *Card) GetHead() *Head {
+func (x *Advert) GetHead() *Head {
 	if x != nil {
 		return x.Head
 	}
 	return nil
 }
 
-func (x *Card) GetFollowers() uint32 {
+func (x *Advert) GetFollowers() uint32 {
 	if x != nil {
 		return x.Followers
 	}
 	return 0
 }
 
-func (x *Card) GetPeople() uint32 {
+func (x *Advert) GetPeople() uint32 {
 	if x != nil {
 		return x.People
 	}
 	return 0
 }
 
-func (x *Card) GetKnows() bool {
+func (x *Advert) GetKnows() bool {
 	if x != nil {
 		return x.Knows
 	}
 	return false
 }
 
-func (x *Card) GetOut() bool {
+func (x *Advert) GetOut() bool {
 	if x != nil {
 		return x.Out
 	}
 	return false
 }
 
-func (x *Card) GetHeeds() bool {
+func (x *Advert) GetHeeds() bool {
 	if x != nil {
 		return x.Heeds
 	}
 	return false
 }
 
-func (x *Card) GetHost() []byte {
+func (x *Advert) GetHost() []byte {
 	if x != nil {
 		return x.Host
 	}
 	return nil
 }
 
-func (x *Card) GetTerm() uint64 {
+func (x *Advert) GetTerm() uint64 {
 	if x != nil {
 		return x.Term
 	}
 	return 0
 }
 
-func (x *Card) GetAdmission() *Admission {
+func (x *Advert) GetAdmission() *Admission {
 	if x != nil {
 		return x.Admission
 	}
 	return nil
 }
 
-func (x *Card) GetName() string {
+func (x *Advert) GetName() string {
 	if x != nil {
 		return x.Name
 	}
 	return ""
 }
 
-func (x *Card) GetAddresses() []string {
+func (x *Advert) GetAddresses() []string {
 	if x != nil {
 		return x.Addresses
 	}
 	return nil
 }
 
-func (x *Card) GetRemovals() []*RemovalNote {
+func (x *Advert) GetRemovals() []*RemovalProof {
 	if x != nil {
 		return x.Removals
 	}
@@ -14544,10 +14544,10 @@ type JoinAnswer struct {
 	Title  string       `protobuf:"bytes,7,opt,name=title,proto3" json:"title,omitempty"`
 	Device []byte       `protobuf:"bytes,8,opt,name=device,proto3" json:"device,omitempty"`
 	Suite  uint32       `protobuf:"varint,9,opt,name=suite,proto3" json:"suite,omitempty"`
-	Added  *DeviceAdded `protobuf:"bytes,10,opt,name=added,proto3" json:"added,omitempty"` // WELCOME to a DeviceAsk
-	Card   *Card        `protobuf:"bytes,11,opt,name=card,proto3" json:"card,omitempty"`   // the answer to a card
-	Out    bool         `protobuf:"varint,12,opt,name=out,proto3" json:"out,omitempty"`    // REFUSED to a device that returns: its person has left or was removed. To others, also with WELCOME: they left after began_ms
-	Cert   *DeviceCert  `protobuf:"bytes,13,opt,name=cert,proto3" json:"cert,omitempty"`   // of the sender, in answer to a letter with believes_accounts
+	Added  *DeviceAdded `protobuf:"bytes,10,opt,name=added,proto3" json:"added,omitempty"`   // WELCOME to a DeviceAsk
+	Advert *Advert      `protobuf:"bytes,11,opt,name=advert,proto3" json:"advert,omitempty"` // the answer to an advert
+	Out    bool         `protobuf:"varint,12,opt,name=out,proto3" json:"out,omitempty"`      // REFUSED to a device that returns: its person has left or was removed. To others, also with WELCOME: they left after began_ms
+	Cert   *DeviceCert  `protobuf:"bytes,13,opt,name=cert,proto3" json:"cert,omitempty"`     // of the sender, in answer to a letter with believes_accounts
 	// WAITING without a host, to a further device of a member (spec/members.md#revocations):
 	OwnVoters []*DeviceCert `protobuf:"bytes,14,rep,name=own_voters,json=ownVoters,proto3" json:"own_voters,omitempty"` // the voters of its account
 	NeedsOwn  bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
@@ -14555,7 +14555,7 @@ type JoinAnswer struct {
 	// WAITING: who has to come online.
 	Awaited       []string `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"`                            // the names of members who are offline
 	Needed        uint32   `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`                             // how many of them have to come online
-	Departure     []*Event `protobuf:"bytes,19,rep,name=departure,proto3" json:"departure,omitempty"`                        // of a device that is out, to a member that still lists it (spec/log.md#cards)
+	Departure     []*Event `protobuf:"bytes,19,rep,name=departure,proto3" json:"departure,omitempty"`                        // of a device that is out, to a member that still lists it (spec/log.md#adverts)
 	AccountFile   []byte   `protobuf:"bytes,25,opt,name=account_file,json=accountFile,proto3" json:"account_file,omitempty"` // WAITING to an AccountFileAsk: the file that the sender has not seen
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -14661,9 +14661,9 @@ func (x *JoinAnswer) GetAdded() *DeviceAdded {
 	return nil
 }
 
-func (x *JoinAnswer) GetCard() *Card {
+func (x *JoinAnswer) GetAdvert() *Advert {
 	if x != nil {
-		return x.Card
+		return x.Advert
 	}
 	return nil
 }
@@ -14893,18 +14893,18 @@ func (x *AddedChat) GetServer() []byte {
 }
 
 type Contact struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
-	Addresses     []string               `protobuf:"bytes,2,rep,name=addresses,proto3" json:"addresses,omitempty"`
-	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`     // of its person; in AddedChat only of other people
-	Places        []byte                 `protobuf:"bytes,4,opt,name=places,proto3" json:"places,omitempty"` // only in links: the first addresses in a short form
-	Keeper        bool                   `protobuf:"varint,5,opt,name=keeper,proto3" json:"keeper,omitempty"`
-	Relays        []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`                               // only in links: where the maker takes requests while it is offline
-	Votes         bool                   `protobuf:"varint,7,opt,name=votes,proto3" json:"votes,omitempty"`                                // only in a chat with a mailbox: the device is in the council
-	Account       []byte                 `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"`                             // only in AddedChat
-	WakesGuests   bool                   `protobuf:"varint,9,opt,name=wakes_guests,json=wakesGuests,proto3" json:"wakes_guests,omitempty"` // only in links: this keeper is the server that takes a guest's subscription
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Device          []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	Addresses       []string               `protobuf:"bytes,2,rep,name=addresses,proto3" json:"addresses,omitempty"`
+	Name            string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`                                              // of its person; in AddedChat only of other people
+	PackedAddresses []byte                 `protobuf:"bytes,4,opt,name=packed_addresses,json=packedAddresses,proto3" json:"packed_addresses,omitempty"` // only in links: the first addresses in a short form
+	Keeper          bool                   `protobuf:"varint,5,opt,name=keeper,proto3" json:"keeper,omitempty"`
+	Relays          []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`                               // only in links: where the maker takes requests while it is offline
+	Votes           bool                   `protobuf:"varint,7,opt,name=votes,proto3" json:"votes,omitempty"`                                // only in a chat with a mailbox: the device is in the council
+	Account         []byte                 `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"`                             // only in AddedChat
+	WakesGuests     bool                   `protobuf:"varint,9,opt,name=wakes_guests,json=wakesGuests,proto3" json:"wakes_guests,omitempty"` // only in links: this keeper is the server that takes a guest's subscription
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Contact) Reset() {
@@ -14958,9 +14958,9 @@ func (x *Contact) GetName() string {
 	return ""
 }
 
-func (x *Contact) GetPlaces() []byte {
+func (x *Contact) GetPackedAddresses() []byte {
 	if x != nil {
-		return x.Places
+		return x.PackedAddresses
 	}
 	return nil
 }
@@ -15102,13 +15102,13 @@ func (x *Ways) GetAnswerMs() int64 {
 	return 0
 }
 
-// Sleep is a note on a link of which one end sleeps or minds a sleeper (spec/wire.md#sleep).
+// Sleep is a notice on a link of which one end sleeps or minds a sleeper (spec/wire.md#sleep).
 // Without seq it is a pulse, and only ask and answer count.
 type Sleep struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Seq           uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`       // the note with the highest is the sender's state
-	Ask           bool                   `protobuf:"varint,2,opt,name=ask,proto3" json:"ask,omitempty"`       // the sender wants a note at once
-	Answer        bool                   `protobuf:"varint,3,opt,name=answer,proto3" json:"answer,omitempty"` // this note was asked for
+	Seq           uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`       // the notice with the highest is the sender's state
+	Ask           bool                   `protobuf:"varint,2,opt,name=ask,proto3" json:"ask,omitempty"`       // the sender wants a notice at once
+	Answer        bool                   `protobuf:"varint,3,opt,name=answer,proto3" json:"answer,omitempty"` // this notice was asked for
 	Asleep        bool                   `protobuf:"varint,4,opt,name=asleep,proto3" json:"asleep,omitempty"`
 	Minder        Sleep_Minder           `protobuf:"varint,5,opt,name=minder,proto3,enum=demes.v1.Sleep_Minder" json:"minder,omitempty"` // whether the receiver minds the sender
 	PeriodMs      uint32                 `protobuf:"varint,6,opt,name=period_ms,json=periodMs,proto3" json:"period_ms,omitempty"`        // how long a direct link may be without a packet
@@ -15847,7 +15847,7 @@ func (x *ConfirmationBody) GetChanges() []byte {
 	return nil
 }
 
-// JourneyAsk asks for a device's notes about a message (spec/contents.md#journeys). The first is in a
+// JourneyAsk asks for a device's timings of a message (spec/contents.md#journeys). The first is in a
 // FileAsk. Further ones on that stream measure the round trip, and the last may have permits.
 type JourneyAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -15904,7 +15904,7 @@ func (x *JourneyAsk) GetPermits() []*JourneyPermit {
 type JourneyAnswer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Lack          JourneyAnswer_Lack     `protobuf:"varint,1,opt,name=lack,proto3,enum=demes.v1.JourneyAnswer_Lack" json:"lack,omitempty"`
-	Notes         []*JourneyNote         `protobuf:"bytes,2,rep,name=notes,proto3" json:"notes,omitempty"`
+	Timings       []*JourneyTiming       `protobuf:"bytes,2,rep,name=timings,proto3" json:"timings,omitempty"`
 	SinceUs       uint64                 `protobuf:"varint,3,opt,name=since_us,json=sinceUs,proto3" json:"since_us,omitempty"`    // from the first answer to this one
 	Permit        []byte                 `protobuf:"bytes,4,opt,name=permit,proto3" json:"permit,omitempty"`                      // the sender's signature for a JourneyPermit; only in the first
 	WaitedMs      uint64                 `protobuf:"varint,5,opt,name=waited_ms,json=waitedMs,proto3" json:"waited_ms,omitempty"` // of the author: from writing the message to sealing it, if that was long
@@ -15949,9 +15949,9 @@ func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
 	return JourneyAnswer_NONE
 }
 
-func (x *JourneyAnswer) GetNotes() []*JourneyNote {
+func (x *JourneyAnswer) GetTimings() []*JourneyTiming {
 	if x != nil {
-		return x.Notes
+		return x.Timings
 	}
 	return nil
 }
@@ -15977,7 +15977,7 @@ func (x *JourneyAnswer) GetWaitedMs() uint64 {
 	return 0
 }
 
-type JourneyNote struct {
+type JourneyTiming struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	What          uint32                 `protobuf:"varint,1,opt,name=what,proto3" json:"what,omitempty"`                // 1 sealed, 2 sent, 3 received, 4 shown, 5 settled
 	Peer          []byte                 `protobuf:"bytes,2,opt,name=peer,proto3" json:"peer,omitempty"`                 // sent: to whom; received: from whom
@@ -15986,20 +15986,20 @@ type JourneyNote struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *JourneyNote) Reset() {
-	*x = JourneyNote{}
+func (x *JourneyTiming) Reset() {
+	*x = JourneyTiming{}
 	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *JourneyNote) String() string {
+func (x *JourneyTiming) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*JourneyNote) ProtoMessage() {}
+func (*JourneyTiming) ProtoMessage() {}
 
-func (x *JourneyNote) ProtoReflect() protoreflect.Message {
+func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -16011,26 +16011,26 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
-func (*JourneyNote) Descriptor() ([]byte, []int) {
+// Deprecated: Use JourneyTiming.ProtoReflect.Descriptor instead.
+func (*JourneyTiming) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
-func (x *JourneyNote) GetWhat() uint32 {
+func (x *JourneyTiming) GetWhat() uint32 {
 	if x != nil {
 		return x.What
 	}
 	return 0
 }
 
-func (x *JourneyNote) GetPeer() []byte {
+func (x *JourneyTiming) GetPeer() []byte {
 	if x != nil {
 		return x.Peer
 	}
 	return nil
 }
 
-func (x *JourneyNote) GetAgeUs() uint64 {
+func (x *JourneyTiming) GetAgeUs() uint64 {
 	if x != nil {
 		return x.AgeUs
 	}
@@ -16783,7 +16783,7 @@ func (x *MoveManifest_Value) GetHash() []byte {
 	return nil
 }
 
-type Previews_Reader struct {
+type Excerpts_Reader struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
 	SealedKey     []byte                 `protobuf:"bytes,2,opt,name=sealed_key,json=sealedKey,proto3" json:"sealed_key,omitempty"`
@@ -16791,20 +16791,20 @@ type Previews_Reader struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Previews_Reader) Reset() {
-	*x = Previews_Reader{}
+func (x *Excerpts_Reader) Reset() {
+	*x = Excerpts_Reader{}
 	mi := &file_demes_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Previews_Reader) String() string {
+func (x *Excerpts_Reader) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Previews_Reader) ProtoMessage() {}
+func (*Excerpts_Reader) ProtoMessage() {}
 
-func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
+func (x *Excerpts_Reader) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -16816,19 +16816,19 @@ func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Previews_Reader.ProtoReflect.Descriptor instead.
-func (*Previews_Reader) Descriptor() ([]byte, []int) {
+// Deprecated: Use Excerpts_Reader.ProtoReflect.Descriptor instead.
+func (*Excerpts_Reader) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{82, 0}
 }
 
-func (x *Previews_Reader) GetDevice() []byte {
+func (x *Excerpts_Reader) GetDevice() []byte {
 	if x != nil {
 		return x.Device
 	}
 	return nil
 }
 
-func (x *Previews_Reader) GetSealedKey() []byte {
+func (x *Excerpts_Reader) GetSealedKey() []byte {
 	if x != nil {
 		return x.SealedKey
 	}
@@ -16836,7 +16836,7 @@ func (x *Previews_Reader) GetSealedKey() []byte {
 }
 
 // Mute is a person's choice for all their browsers.
-type PushNote_Mute struct {
+type PushMemo_Mute struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	UntilMs       int64                  `protobuf:"varint,1,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"` // 0: the chat is not muted; 2^63 - 1: for good
 	Stamp         uint64                 `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"`                    // of the choice; the highest counts
@@ -16844,20 +16844,20 @@ type PushNote_Mute struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *PushNote_Mute) Reset() {
-	*x = PushNote_Mute{}
+func (x *PushMemo_Mute) Reset() {
+	*x = PushMemo_Mute{}
 	mi := &file_demes_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *PushNote_Mute) String() string {
+func (x *PushMemo_Mute) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*PushNote_Mute) ProtoMessage() {}
+func (*PushMemo_Mute) ProtoMessage() {}
 
-func (x *PushNote_Mute) ProtoReflect() protoreflect.Message {
+func (x *PushMemo_Mute) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -16869,19 +16869,19 @@ func (x *PushNote_Mute) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use PushNote_Mute.ProtoReflect.Descriptor instead.
-func (*PushNote_Mute) Descriptor() ([]byte, []int) {
+// Deprecated: Use PushMemo_Mute.ProtoReflect.Descriptor instead.
+func (*PushMemo_Mute) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{83, 0}
 }
 
-func (x *PushNote_Mute) GetUntilMs() int64 {
+func (x *PushMemo_Mute) GetUntilMs() int64 {
 	if x != nil {
 		return x.UntilMs
 	}
 	return 0
 }
 
-func (x *PushNote_Mute) GetStamp() uint64 {
+func (x *PushMemo_Mute) GetStamp() uint64 {
 	if x != nil {
 		return x.Stamp
 	}
@@ -17101,27 +17101,27 @@ const file_demes_proto_rawDesc = "" +
 	"\x05nonce\x18\x06 \x01(\fR\x05nonce\x12\x10\n" +
 	"\x03mls\x18\a \x01(\fR\x03mls\x12\x1c\n" +
 	"\taddresses\x18\b \x03(\tR\taddresses\"\a\n" +
-	"\x05Start\"\xc4\x01\n" +
+	"\x05Start\"\xd6\x01\n" +
 	"\x06Commit\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12*\n" +
 	"\achanges\x18\x02 \x03(\v2\x10.demes.v1.ChangeR\achanges\x12\x10\n" +
 	"\x03mls\x18\x03 \x01(\fR\x03mls\x12\x18\n" +
 	"\awelcome\x18\x04 \x01(\fR\awelcome\x12\x1f\n" +
 	"\vrevoked_own\x18\x05 \x01(\bR\n" +
-	"revokedOwn\x12+\n" +
-	"\x05notes\x18\x06 \x03(\v2\x15.demes.v1.RemovalNoteR\x05notes\"U\n" +
+	"revokedOwn\x12=\n" +
+	"\x0eremoval_proofs\x18\x06 \x03(\v2\x16.demes.v1.RemovalProofR\rremovalProofs\"U\n" +
 	"\x06Change\x12)\n" +
 	"\x03add\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestH\x00R\x03add\x12\x18\n" +
 	"\x06remove\x18\x02 \x01(\fH\x00R\x06removeB\x06\n" +
 	"\x04kind\"\x1f\n" +
 	"\x05Leave\x12\x16\n" +
-	"\x06person\x18\x01 \x01(\bR\x06person\"\x8a\x01\n" +
+	"\x06person\x18\x01 \x01(\bR\x06person\"\x9d\x01\n" +
 	"\fKeeperChange\x12)\n" +
 	"\x03add\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestH\x00R\x03add\x12\x18\n" +
-	"\x06remove\x18\x02 \x01(\fH\x00R\x06remove\x12-\n" +
-	"\x05moved\x18\x03 \x01(\v2\x15.demes.v1.KeeperPlaceH\x00R\x05movedB\x06\n" +
-	"\x04kind\"C\n" +
-	"\vKeeperPlace\x12\x16\n" +
+	"\x06remove\x18\x02 \x01(\fH\x00R\x06remove\x12@\n" +
+	"\rnew_addresses\x18\x03 \x01(\v2\x19.demes.v1.KeeperAddressesH\x00R\fnewAddressesB\x06\n" +
+	"\x04kind\"G\n" +
+	"\x0fKeeperAddresses\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\"\x94\x02\n" +
 	"\x06Invite\x12\x1d\n" +
@@ -17149,7 +17149,7 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"Exclusions\x12-\n" +
 	"\bremovals\x18\x01 \x03(\v2\x11.demes.v1.RemovalR\bremovals\x123\n" +
-	"\ainvites\x18\x02 \x03(\v2\x19.demes.v1.CancelledInviteR\ainvites\"\xef\x01\n" +
+	"\ainvites\x18\x02 \x03(\v2\x19.demes.v1.CancelledInviteR\ainvites\"\xf2\x01\n" +
 	"\aRemoval\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\fR\aaccount\x12\x1f\n" +
@@ -17158,10 +17158,10 @@ const file_demes_proto_rawDesc = "" +
 	"\x06person\x18\x04 \x01(\bR\x06person\x12\x0e\n" +
 	"\x02by\x18\x05 \x01(\fR\x02by\x12\x12\n" +
 	"\x04line\x18\x06 \x01(\x04R\x04line\x12\x14\n" +
-	"\x05index\x18\a \x01(\x04R\x05index\x12)\n" +
-	"\x04note\x18\b \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\x12\x14\n" +
-	"\x05heard\x18\t \x01(\bR\x05heard\"W\n" +
-	"\vRemovalNote\x12\x12\n" +
+	"\x05index\x18\a \x01(\x04R\x05index\x12,\n" +
+	"\x05proof\x18\b \x01(\v2\x16.demes.v1.RemovalProofR\x05proof\x12\x14\n" +
+	"\x05heard\x18\t \x01(\bR\x05heard\"X\n" +
+	"\fRemovalProof\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
 	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x8f\x01\n" +
@@ -17488,7 +17488,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\x8e\x10\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\x92\x10\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -17528,8 +17528,8 @@ const file_demes_proto_rawDesc = "" +
 	"\amailbox\x18P \x01(\v2\x11.demes.v1.MailboxH\x00R\amailbox\x12&\n" +
 	"\x05offer\x18Q \x01(\v2\x0e.demes.v1.LinkH\x00R\x05offer\x12$\n" +
 	"\x04ways\x18R \x01(\v2\x0e.demes.v1.WaysH\x00R\x04ways\x12:\n" +
-	"\faccount_sync\x18S \x01(\v2\x15.demes.v1.AccountSyncH\x00R\vaccountSync\x12+\n" +
-	"\x05place\x18T \x01(\v2\x13.demes.v1.AddedChatH\x00R\x05place\x12/\n" +
+	"\faccount_sync\x18S \x01(\v2\x15.demes.v1.AccountSyncH\x00R\vaccountSync\x12/\n" +
+	"\avacancy\x18T \x01(\v2\x13.demes.v1.AddedChatH\x00R\avacancy\x12/\n" +
 	"\x06server\x18U \x01(\v2\x15.demes.v1.ServerOfferH\x00R\x06server\x120\n" +
 	"\bprepared\x18V \x01(\v2\x12.demes.v1.PreparedH\x00R\bprepared\x12=\n" +
 	"\rprepared_join\x18W \x01(\v2\x16.demes.v1.PreparedJoinH\x00R\fpreparedJoin\x12-\n" +
@@ -17552,7 +17552,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04room\x18\r \x01(\x0e2\x1a.demes.v1.ServerOffer.RoomR\x04room\x12.\n" +
 	"\x13certificate_ends_ms\x18\x0e \x01(\x03R\x11certificateEndsMs\x12)\n" +
 	"\x05calls\x18\x0f \x01(\v2\x13.demes.v1.CallRelayR\x05calls\x127\n" +
-	"\fpreview_keys\x18\x15 \x03(\v2\x14.demes.v1.PreviewKeyR\vpreviewKeys\x121\n" +
+	"\fexcerpt_keys\x18\x15 \x03(\v2\x14.demes.v1.ExcerptKeyR\vexcerptKeys\x121\n" +
 	"\tlast_push\x18\x16 \x01(\v2\x14.demes.v1.PushResultR\blastPush\x12,\n" +
 	"\aringing\x18\x17 \x01(\v2\x12.demes.v1.EventRefR\aringing\"%\n" +
 	"\x04Room\x12\n" +
@@ -17570,21 +17570,21 @@ const file_demes_proto_rawDesc = "" +
 	"\aREFUSED\x10\x01\x12\x0f\n" +
 	"\vUNREACHABLE\x10\x02\"v\n" +
 	"\n" +
-	"PreviewKey\x12\x16\n" +
+	"ExcerptKey\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12 \n" +
 	"\fnot_after_ms\x18\x03 \x01(\x03R\n" +
 	"notAfterMs\x12\x1c\n" +
 	"\tsignature\x18\x04 \x01(\fR\tsignature\"\xa6\x01\n" +
-	"\bPreviews\x12\x10\n" +
+	"\bExcerpts\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\fR\x04body\x123\n" +
-	"\areaders\x18\x03 \x03(\v2\x19.demes.v1.Previews.ReaderR\areaders\x1a?\n" +
+	"\areaders\x18\x03 \x03(\v2\x19.demes.v1.Excerpts.ReaderR\areaders\x1a?\n" +
 	"\x06Reader\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
 	"\n" +
 	"sealed_key\x18\x02 \x01(\fR\tsealedKey\"\xda\x05\n" +
-	"\bPushNote\x12\x12\n" +
+	"\bPushMemo\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\fR\fsubscription\x12\x18\n" +
 	"\ablocked\x18\x03 \x03(\fR\ablocked\x12\"\n" +
@@ -17602,12 +17602,12 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"invited_to\x18\r \x03(\fR\tinvitedTo\x12(\n" +
 	"\x10awaited_for_join\x18\x0e \x01(\bR\x0eawaitedForJoin\x125\n" +
-	"\vpreview_key\x18\x0f \x01(\v2\x14.demes.v1.PreviewKeyR\n" +
-	"previewKey\x12.\n" +
-	"\bpreviews\x18\x10 \x01(\v2\x12.demes.v1.PreviewsR\bpreviews\x12\x12\n" +
+	"\vexcerpt_key\x18\x0f \x01(\v2\x14.demes.v1.ExcerptKeyR\n" +
+	"excerptKey\x12.\n" +
+	"\bexcerpts\x18\x10 \x01(\v2\x12.demes.v1.ExcerptsR\bexcerpts\x12\x12\n" +
 	"\x04test\x18\x11 \x01(\bR\x04test\x12\"\n" +
 	"\x04read\x18\x12 \x03(\v2\x0e.demes.v1.MarkR\x04read\x12+\n" +
-	"\x04mute\x18\x13 \x01(\v2\x17.demes.v1.PushNote.MuteR\x04mute\x12,\n" +
+	"\x04mute\x18\x13 \x01(\v2\x17.demes.v1.PushMemo.MuteR\x04mute\x12,\n" +
 	"\adeleted\x18\x14 \x03(\v2\x12.demes.v1.EventRefR\adeleted\x1a7\n" +
 	"\x04Mute\x12\x19\n" +
 	"\buntil_ms\x18\x01 \x01(\x03R\auntilMs\x12\x14\n" +
@@ -17711,14 +17711,14 @@ const file_demes_proto_rawDesc = "" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
 	"\tsignature\x18\x03 \x01(\fR\tsignature\x12(\n" +
-	"\x04acks\x18\x04 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\"\xa4\x01\n" +
+	"\x04acks\x18\x04 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\"\xa0\x01\n" +
 	"\bHeadBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
 	"\x04head\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x1c\n" +
 	"\tunsettled\x18\x04 \x01(\x04R\tunsettled\x12\x16\n" +
-	"\x06seated\x18\x05 \x01(\bR\x06seated\x12\x16\n" +
-	"\x06places\x18\x06 \x03(\x04R\x06places\"\x8d\x01\n" +
+	"\x06seated\x18\x05 \x01(\bR\x06seated\x12\x12\n" +
+	"\x04runs\x18\x06 \x03(\x04R\x04runs\"\x8d\x01\n" +
 	"\vProofLetter\x12(\n" +
 	"\x04acks\x18\x01 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\x12*\n" +
 	"\bunproven\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\bunproven\x12(\n" +
@@ -17740,20 +17740,20 @@ const file_demes_proto_rawDesc = "" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12\x10\n" +
 	"\x03key\x18\x03 \x01(\fR\x03key\x12,\n" +
-	"\apending\x18\x04 \x03(\v2\x12.demes.v1.EventRefR\apending\"\xa8\x01\n" +
+	"\apending\x18\x04 \x03(\v2\x12.demes.v1.EventRefR\apending\"\xa9\x01\n" +
 	"\bRevealed\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12-\n" +
-	"\bcontents\x18\x03 \x03(\v2\x11.demes.v1.ContentR\bcontents\x121\n" +
-	"\bremovals\x18\x04 \x03(\v2\x15.demes.v1.RemovalNoteR\bremovals\x12\x16\n" +
+	"\bcontents\x18\x03 \x03(\v2\x11.demes.v1.ContentR\bcontents\x122\n" +
+	"\bremovals\x18\x04 \x03(\v2\x16.demes.v1.RemovalProofR\bremovals\x12\x16\n" +
 	"\x06sealed\x18\x05 \x01(\fR\x06sealed\"I\n" +
 	"\aContent\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
-	"\x05plain\x18\x03 \x01(\fR\x05plain\"H\n" +
+	"\x05plain\x18\x03 \x01(\fR\x05plain\"P\n" +
 	"\x04Raft\x12\x18\n" +
-	"\amessage\x18\x01 \x01(\fR\amessage\x12&\n" +
-	"\x04note\x18\x02 \x01(\v2\x12.demes.v1.HandoverR\x04note\"1\n" +
+	"\amessage\x18\x01 \x01(\fR\amessage\x12.\n" +
+	"\bhandover\x18\x02 \x01(\v2\x12.demes.v1.HandoverR\bhandover\"1\n" +
 	"\x06Events\x12'\n" +
 	"\x06events\x18\x01 \x03(\v2\x0f.demes.v1.EventR\x06events\"f\n" +
 	"\bAppended\x12$\n" +
@@ -17792,7 +17792,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06record\x18\x05 \x01(\v2\x10.demes.v1.RecordH\x00R\x06record\x12$\n" +
 	"\x04held\x18\x06 \x01(\v2\x0e.demes.v1.MarkH\x00R\x04held\x12\x12\n" +
 	"\x04slot\x18\a \x01(\x04R\x04slotB\x06\n" +
-	"\x04what\"\xbb\x03\n" +
+	"\x04what\"\xbc\x03\n" +
 	"\x04Have\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12$\n" +
 	"\x05marks\x18\x02 \x03(\v2\x0e.demes.v1.MarkR\x05marks\x12\x16\n" +
@@ -17804,9 +17804,9 @@ const file_demes_proto_rawDesc = "" +
 	"\x0fremembered_head\x18\x06 \x01(\v2\x0e.demes.v1.HeadR\x0erememberedHead\x12\x14\n" +
 	"\x05lines\x18\a \x01(\fR\x05lines\x12\x1a\n" +
 	"\bseatless\x18\b \x01(\bR\bseatless\x12+\n" +
-	"\aversion\x18\t \x01(\v2\x11.demes.v1.VersionR\aversion\x121\n" +
+	"\aversion\x18\t \x01(\v2\x11.demes.v1.VersionR\aversion\x122\n" +
 	"\bremovals\x18\n" +
-	" \x03(\v2\x15.demes.v1.RemovalNoteR\bremovals\x12%\n" +
+	" \x03(\v2\x16.demes.v1.RemovalProofR\bremovals\x12%\n" +
 	"\x05power\x18\v \x01(\v2\x0f.demes.v1.PowerR\x05power\x12\x16\n" +
 	"\x06unseen\x18\f \x01(\x04R\x06unseen\"\x7f\n" +
 	"\x05Power\x12\x16\n" +
@@ -17980,7 +17980,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x05proof\x18  \x01(\v2\x15.demes.v1.ProofLetterR\x05proof\x12,\n" +
 	"\x05early\x18! \x03(\v2\x16.demes.v1.EarlyReceiptR\x05early\x12\x1d\n" +
 	"\n" +
-	"guest_note\x18\" \x01(\fR\tguestNoteJ\x04\b\x14\x10\x15J\x04\b\x1d\x10\x1eJ\x04\b\x1e\x10\x1fJ\x04\b\x1f\x10 R\fsubscriptionR\x05wakesR\x06lapsedR\areopens\"C\n" +
+	"guest_memo\x18\" \x01(\fR\tguestMemoJ\x04\b\x14\x10\x15J\x04\b\x1d\x10\x1eJ\x04\b\x1e\x10\x1fJ\x04\b\x1f\x10 R\fsubscriptionR\x05wakesR\x06lapsedR\areopens\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
@@ -18000,12 +18000,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x04NONE\x10\x00\x12\a\n" +
 	"\x03OFF\x10\x01\x12\a\n" +
 	"\x03OUT\x10\x02B\x06\n" +
-	"\x04kind\"x\n" +
+	"\x04kind\"{\n" +
 	"\tExpulsion\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
-	"\x04left\x18\x03 \x01(\bR\x04left\x12)\n" +
-	"\x04note\x18\x04 \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\"u\n" +
+	"\x04left\x18\x03 \x01(\bR\x04left\x12,\n" +
+	"\x05proof\x18\x04 \x01(\v2\x16.demes.v1.RemovalProofR\x05proof\"u\n" +
 	"\fSubscription\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x16\n" +
@@ -18108,7 +18108,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
 	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x18\n" +
-	"\awatched\x18\x06 \x01(\bR\awatched\"\xfe\x03\n" +
+	"\awatched\x18\x06 \x01(\bR\awatched\"\x88\x04\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -18116,15 +18116,15 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\x03 \x01(\v2\x13.demes.v1.DeviceAskR\x06device\x12\x18\n" +
 	"\areturns\x18\x04 \x01(\bR\areturns\x12$\n" +
 	"\x05offer\x18\x05 \x01(\v2\x0e.demes.v1.LinkR\x05offer\x12%\n" +
-	"\x03own\x18\x06 \x01(\v2\x13.demes.v1.AddedChatR\x03own\x12)\n" +
-	"\x05place\x18\a \x01(\v2\x13.demes.v1.AddedChatR\x05place\x12\"\n" +
-	"\x04card\x18\t \x01(\v2\x0e.demes.v1.CardR\x04card\x126\n" +
+	"\x03own\x18\x06 \x01(\v2\x13.demes.v1.AddedChatR\x03own\x12-\n" +
+	"\avacancy\x18\a \x01(\v2\x13.demes.v1.AddedChatR\avacancy\x12(\n" +
+	"\x06advert\x18\t \x01(\v2\x10.demes.v1.AdvertR\x06advert\x126\n" +
 	"\vrevocations\x18\n" +
 	" \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x12\x19\n" +
 	"\bbegan_ms\x18\v \x01(\x03R\abeganMs\x12(\n" +
 	"\x05serve\x18\f \x01(\v2\x12.demes.v1.ServeAskR\x05serve\x12;\n" +
-	"\faccount_file\x18\x14 \x01(\v2\x18.demes.v1.AccountFileAskR\vaccountFileJ\x04\b\b\x10\t\"\x88\x03\n" +
-	"\x04Card\x12\x12\n" +
+	"\faccount_file\x18\x14 \x01(\v2\x18.demes.v1.AccountFileAskR\vaccountFileJ\x04\b\b\x10\t\"\x8b\x03\n" +
+	"\x06Advert\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05proof\x18\x02 \x01(\fR\x05proof\x12\"\n" +
 	"\x04head\x18\x03 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1c\n" +
@@ -18138,8 +18138,8 @@ const file_demes_proto_rawDesc = "" +
 	" \x01(\x04R\x04term\x121\n" +
 	"\tadmission\x18\v \x01(\v2\x13.demes.v1.AdmissionR\tadmission\x12\x12\n" +
 	"\x04name\x18\f \x01(\tR\x04name\x12\x1c\n" +
-	"\taddresses\x18\r \x03(\tR\taddresses\x121\n" +
-	"\bremovals\x18\x0e \x03(\v2\x15.demes.v1.RemovalNoteR\bremovals\"U\n" +
+	"\taddresses\x18\r \x03(\tR\taddresses\x122\n" +
+	"\bremovals\x18\x0e \x03(\v2\x16.demes.v1.RemovalProofR\bremovals\"U\n" +
 	"\tAdmission\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
@@ -18155,7 +18155,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12!\n" +
-	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\x84\x06\n" +
+	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\x8a\x06\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -18168,8 +18168,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\b \x01(\fR\x06device\x12\x14\n" +
 	"\x05suite\x18\t \x01(\rR\x05suite\x12+\n" +
 	"\x05added\x18\n" +
-	" \x01(\v2\x15.demes.v1.DeviceAddedR\x05added\x12\"\n" +
-	"\x04card\x18\v \x01(\v2\x0e.demes.v1.CardR\x04card\x12\x10\n" +
+	" \x01(\v2\x15.demes.v1.DeviceAddedR\x05added\x12(\n" +
+	"\x06advert\x18\v \x01(\v2\x10.demes.v1.AdvertR\x06advert\x12\x10\n" +
 	"\x03out\x18\f \x01(\bR\x03out\x12(\n" +
 	"\x04cert\x18\r \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x123\n" +
 	"\n" +
@@ -18200,12 +18200,12 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"return_key\x18\a \x01(\fR\treturnKey\x12\x18\n" +
 	"\ainvitee\x18\b \x01(\fR\ainvitee\x12\x16\n" +
-	"\x06server\x18\t \x01(\fR\x06server\"\xee\x01\n" +
+	"\x06server\x18\t \x01(\fR\x06server\"\x81\x02\n" +
 	"\aContact\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\x12\x12\n" +
-	"\x04name\x18\x03 \x01(\tR\x04name\x12\x16\n" +
-	"\x06places\x18\x04 \x01(\fR\x06places\x12\x16\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\x12)\n" +
+	"\x10packed_addresses\x18\x04 \x01(\fR\x0fpackedAddresses\x12\x16\n" +
 	"\x06keeper\x18\x05 \x01(\bR\x06keeper\x12\x16\n" +
 	"\x06relays\x18\x06 \x03(\tR\x06relays\x12\x14\n" +
 	"\x05votes\x18\a \x01(\bR\x05votes\x12\x18\n" +
@@ -18297,10 +18297,10 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"JourneyAsk\x12,\n" +
 	"\amessage\x18\x01 \x01(\v2\x12.demes.v1.EventRefR\amessage\x121\n" +
-	"\apermits\x18\x02 \x03(\v2\x17.demes.v1.JourneyPermitR\apermits\"\xb2\x02\n" +
+	"\apermits\x18\x02 \x03(\v2\x17.demes.v1.JourneyPermitR\apermits\"\xb8\x02\n" +
 	"\rJourneyAnswer\x120\n" +
-	"\x04lack\x18\x01 \x01(\x0e2\x1c.demes.v1.JourneyAnswer.LackR\x04lack\x12+\n" +
-	"\x05notes\x18\x02 \x03(\v2\x15.demes.v1.JourneyNoteR\x05notes\x12\x19\n" +
+	"\x04lack\x18\x01 \x01(\x0e2\x1c.demes.v1.JourneyAnswer.LackR\x04lack\x121\n" +
+	"\atimings\x18\x02 \x03(\v2\x17.demes.v1.JourneyTimingR\atimings\x12\x19\n" +
 	"\bsince_us\x18\x03 \x01(\x04R\asinceUs\x12\x16\n" +
 	"\x06permit\x18\x04 \x01(\fR\x06permit\x12\x1b\n" +
 	"\twaited_ms\x18\x05 \x01(\x04R\bwaitedMs\"r\n" +
@@ -18314,8 +18314,8 @@ const file_demes_proto_rawDesc = "" +
 	"\aDELETED\x10\x05\x12\x0e\n" +
 	"\n" +
 	"BEFORE_YOU\x10\x06\x12\b\n" +
-	"\x04BUSY\x10\a\"L\n" +
-	"\vJourneyNote\x12\x12\n" +
+	"\x04BUSY\x10\a\"N\n" +
+	"\rJourneyTiming\x12\x12\n" +
 	"\x04what\x18\x01 \x01(\rR\x04what\x12\x12\n" +
 	"\x04peer\x18\x02 \x01(\fR\x04peer\x12\x15\n" +
 	"\x06age_us\x18\x03 \x01(\x04R\x05ageUs\"E\n" +
@@ -18415,13 +18415,13 @@ var file_demes_proto_goTypes = []any{
 	(*Change)(nil),             // 37: demes.v1.Change
 	(*Leave)(nil),              // 38: demes.v1.Leave
 	(*KeeperChange)(nil),       // 39: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),        // 40: demes.v1.KeeperPlace
+	(*KeeperAddresses)(nil),    // 40: demes.v1.KeeperAddresses
 	(*Invite)(nil),             // 41: demes.v1.Invite
 	(*HistoryChoice)(nil),      // 42: demes.v1.HistoryChoice
 	(*Revoke)(nil),             // 43: demes.v1.Revoke
 	(*Exclusions)(nil),         // 44: demes.v1.Exclusions
 	(*Removal)(nil),            // 45: demes.v1.Removal
-	(*RemovalNote)(nil),        // 46: demes.v1.RemovalNote
+	(*RemovalProof)(nil),       // 46: demes.v1.RemovalProof
 	(*RemovalBody)(nil),        // 47: demes.v1.RemovalBody
 	(*CancelledInvite)(nil),    // 48: demes.v1.CancelledInvite
 	(*Profile)(nil),            // 49: demes.v1.Profile
@@ -18470,9 +18470,9 @@ var file_demes_proto_goTypes = []any{
 	(*Frame)(nil),              // 92: demes.v1.Frame
 	(*ServerOffer)(nil),        // 93: demes.v1.ServerOffer
 	(*PushResult)(nil),         // 94: demes.v1.PushResult
-	(*PreviewKey)(nil),         // 95: demes.v1.PreviewKey
-	(*Previews)(nil),           // 96: demes.v1.Previews
-	(*PushNote)(nil),           // 97: demes.v1.PushNote
+	(*ExcerptKey)(nil),         // 95: demes.v1.ExcerptKey
+	(*Excerpts)(nil),           // 96: demes.v1.Excerpts
+	(*PushMemo)(nil),           // 97: demes.v1.PushMemo
 	(*ServeAsk)(nil),           // 98: demes.v1.ServeAsk
 	(*AccountFileAsk)(nil),     // 99: demes.v1.AccountFileAsk
 	(*SetupLink)(nil),          // 100: demes.v1.SetupLink
@@ -18555,7 +18555,7 @@ var file_demes_proto_goTypes = []any{
 	(*Beat)(nil),               // 177: demes.v1.Beat
 	(*Hosting)(nil),            // 178: demes.v1.Hosting
 	(*JoinAsk)(nil),            // 179: demes.v1.JoinAsk
-	(*Card)(nil),               // 180: demes.v1.Card
+	(*Advert)(nil),             // 180: demes.v1.Advert
 	(*Admission)(nil),          // 181: demes.v1.Admission
 	(*AdmissionBody)(nil),      // 182: demes.v1.AdmissionBody
 	(*DeviceAsk)(nil),          // 183: demes.v1.DeviceAsk
@@ -18576,7 +18576,7 @@ var file_demes_proto_goTypes = []any{
 	(*ConfirmationBody)(nil),   // 198: demes.v1.ConfirmationBody
 	(*JourneyAsk)(nil),         // 199: demes.v1.JourneyAsk
 	(*JourneyAnswer)(nil),      // 200: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 201: demes.v1.JourneyNote
+	(*JourneyTiming)(nil),      // 201: demes.v1.JourneyTiming
 	(*JourneyPermit)(nil),      // 202: demes.v1.JourneyPermit
 	(*FilesWanted)(nil),        // 203: demes.v1.FilesWanted
 	(*FileWanted)(nil),         // 204: demes.v1.FileWanted
@@ -18588,8 +18588,8 @@ var file_demes_proto_goTypes = []any{
 	(*MoveAsk_Chat)(nil),       // 210: demes.v1.MoveAsk.Chat
 	(*MoveAnswer_Chat)(nil),    // 211: demes.v1.MoveAnswer.Chat
 	(*MoveManifest_Value)(nil), // 212: demes.v1.MoveManifest.Value
-	(*Previews_Reader)(nil),    // 213: demes.v1.Previews.Reader
-	(*PushNote_Mute)(nil),      // 214: demes.v1.PushNote.Mute
+	(*Excerpts_Reader)(nil),    // 213: demes.v1.Excerpts.Reader
+	(*PushMemo_Mute)(nil),      // 214: demes.v1.PushMemo.Mute
 	(*AccountSync_Part)(nil),   // 215: demes.v1.AccountSync.Part
 }
 var file_demes_proto_depIdxs = []int32{
@@ -18618,13 +18618,13 @@ var file_demes_proto_depIdxs = []int32{
 	33,  // 22: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
 	18,  // 23: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
 	37,  // 24: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	46,  // 25: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	46,  // 25: demes.v1.Commit.removal_proofs:type_name -> demes.v1.RemovalProof
 	54,  // 26: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
 	54,  // 27: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	40,  // 28: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	40,  // 28: demes.v1.KeeperChange.new_addresses:type_name -> demes.v1.KeeperAddresses
 	45,  // 29: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
 	48,  // 30: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	46,  // 31: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	46,  // 31: demes.v1.Removal.proof:type_name -> demes.v1.RemovalProof
 	18,  // 32: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
 	18,  // 33: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
 	75,  // 34: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
@@ -18713,7 +18713,7 @@ var file_demes_proto_depIdxs = []int32{
 	207, // 117: demes.v1.Frame.offer:type_name -> demes.v1.Link
 	188, // 118: demes.v1.Frame.ways:type_name -> demes.v1.Ways
 	170, // 119: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	186, // 120: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	186, // 120: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
 	93,  // 121: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
 	168, // 122: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
 	169, // 123: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
@@ -18723,17 +18723,17 @@ var file_demes_proto_depIdxs = []int32{
 	20,  // 127: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
 	2,   // 128: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
 	103, // 129: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	95,  // 130: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	95,  // 130: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
 	94,  // 131: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
 	75,  // 132: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
 	3,   // 133: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	213, // 134: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
-	16,  // 135: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	95,  // 136: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	96,  // 137: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	16,  // 138: demes.v1.PushNote.read:type_name -> demes.v1.Mark
-	214, // 139: demes.v1.PushNote.mute:type_name -> demes.v1.PushNote.Mute
-	75,  // 140: demes.v1.PushNote.deleted:type_name -> demes.v1.EventRef
+	213, // 134: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
+	16,  // 135: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
+	95,  // 136: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
+	96,  // 137: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
+	16,  // 138: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
+	214, // 139: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
+	75,  // 140: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
 	207, // 141: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
 	187, // 142: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
 	4,   // 143: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
@@ -18753,8 +18753,8 @@ var file_demes_proto_depIdxs = []int32{
 	17,  // 157: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
 	75,  // 158: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
 	120, // 159: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	46,  // 160: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	151, // 161: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	46,  // 160: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
+	151, // 161: demes.v1.Raft.handover:type_name -> demes.v1.Handover
 	14,  // 162: demes.v1.Events.events:type_name -> demes.v1.Event
 	16,  // 163: demes.v1.Appended.marks:type_name -> demes.v1.Mark
 	124, // 164: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
@@ -18774,7 +18774,7 @@ var file_demes_proto_depIdxs = []int32{
 	16,  // 178: demes.v1.Have.marks:type_name -> demes.v1.Mark
 	17,  // 179: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
 	133, // 180: demes.v1.Have.version:type_name -> demes.v1.Version
-	46,  // 181: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	46,  // 181: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
 	131, // 182: demes.v1.Have.power:type_name -> demes.v1.Power
 	135, // 183: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
 	133, // 184: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
@@ -18817,7 +18817,7 @@ var file_demes_proto_depIdxs = []int32{
 	162, // 221: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
 	8,   // 222: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
 	175, // 223: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	46,  // 224: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	46,  // 224: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
 	80,  // 225: demes.v1.Side.lines:type_name -> demes.v1.Lines
 	166, // 226: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
 	127, // 227: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
@@ -18842,19 +18842,19 @@ var file_demes_proto_depIdxs = []int32{
 	183, // 246: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
 	207, // 247: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
 	186, // 248: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	186, // 249: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	180, // 250: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	186, // 249: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
+	180, // 250: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
 	19,  // 251: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
 	98,  // 252: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
 	99,  // 253: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 254: demes.v1.Card.head:type_name -> demes.v1.Head
-	181, // 255: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	46,  // 256: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	17,  // 254: demes.v1.Advert.head:type_name -> demes.v1.Head
+	181, // 255: demes.v1.Advert.admission:type_name -> demes.v1.Admission
+	46,  // 256: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
 	10,  // 257: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
 	89,  // 258: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
 	187, // 259: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
 	185, // 260: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	180, // 261: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	180, // 261: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
 	18,  // 262: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
 	18,  // 263: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
 	93,  // 264: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
@@ -18878,7 +18878,7 @@ var file_demes_proto_depIdxs = []int32{
 	75,  // 282: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
 	202, // 283: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
 	13,  // 284: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	201, // 285: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	201, // 285: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
 	204, // 286: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
 	206, // 287: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
 	187, // 288: demes.v1.Link.contacts:type_name -> demes.v1.Contact
@@ -18908,7 +18908,7 @@ func file_demes_proto_init() {
 	file_demes_proto_msgTypes[25].OneofWrappers = []any{
 		(*KeeperChange_Add)(nil),
 		(*KeeperChange_Remove)(nil),
-		(*KeeperChange_Moved)(nil),
+		(*KeeperChange_NewAddresses)(nil),
 	}
 	file_demes_proto_msgTypes[44].OneofWrappers = []any{}
 	file_demes_proto_msgTypes[46].OneofWrappers = []any{
@@ -18981,7 +18981,7 @@ func file_demes_proto_init() {
 		(*Frame_Offer)(nil),
 		(*Frame_Ways)(nil),
 		(*Frame_AccountSync)(nil),
-		(*Frame_Place)(nil),
+		(*Frame_Vacancy)(nil),
 		(*Frame_Server)(nil),
 		(*Frame_Prepared)(nil),
 		(*Frame_PreparedJoin)(nil),

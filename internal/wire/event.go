@@ -177,7 +177,7 @@ func CheckSignature(e *demes.Event) error {
 // order of the events. checked is how many signatures that took. parallel may be nil (see signature.Check).
 func CheckSignatures(events []*demes.Event, parallel func(n int, f func(int))) (errs []error, checked int) {
 	var all []signature.Signed
-	places := make([]int, len(events)) // in all
+	packed := make([]int, len(events)) // in all
 	last := map[demes.DeviceID]int{}   // the same for each author's last event
 	for i, e := range events {
 		s := signedEvent(e)
@@ -185,11 +185,11 @@ func CheckSignatures(events []*demes.Event, parallel func(n int, f func(int))) (
 		if !seen || !bytes.Equal(s.Signature, all[at].Signature) || !bytes.Equal(s.Message, all[at].Message) {
 			at, all = len(all), append(all, s)
 		}
-		places[i], last[e.ID.Device] = at, at
+		packed[i], last[e.ID.Device] = at, at
 	}
 	valid := signature.Check(all, parallel)
 	errs = make([]error, len(events))
-	for i, at := range places {
+	for i, at := range packed {
 		if !valid[at] {
 			errs[i] = fmt.Errorf("event %s: %w", events[i].ID, ErrSignature)
 		}

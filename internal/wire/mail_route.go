@@ -35,8 +35,8 @@ type MailRoute struct {
 
 	// Server wakes the asking browser when it is answered. It is zero if there is none.
 	Server demes.DeviceID
-	// PushNote returns what that server should know now. It is set with Server.
-	PushNote func() *PushNote
+	// PushMemo returns what that server should know now. It is set with Server.
+	PushMemo func() *PushMemo
 }
 
 // Accepts reports whether the answer of a device counts. cert is the certificate in that answer, and may be nil.

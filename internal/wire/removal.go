@@ -7,31 +7,31 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// MaxNotes is how many removal notes a Have carries at most.
-const MaxNotes = 32
+// MaxRemovalProofs is how many removal proofs a Have carries at most.
+const MaxRemovalProofs = 32
 
 // SealRemoval signs that a device's user removes a person.
-func SealRemoval(key ed25519.PrivateKey, body *RemovalBody) *RemovalNote {
+func SealRemoval(key ed25519.PrivateKey, body *RemovalBody) *RemovalProof {
 	raw := Marshal(body)
-	return &RemovalNote{Body: raw, Device: key.Public().(ed25519.PublicKey), Signature: Sign(key, LabelRemoval, raw)}
+	return &RemovalProof{Body: raw, Device: key.Public().(ed25519.PublicKey), Signature: Sign(key, LabelRemoval, raw)}
 }
 
-// ReadRemoval reads a note of a chat. It does not check the signature: most notes are known already.
-func ReadRemoval(note *RemovalNote, chat demes.ChatID) (*RemovalBody, error) {
-	if len(note.GetBody()) > demes.MaxEventBody {
-		return nil, fmt.Errorf("removal note: %w", ErrTooLarge)
+// ReadRemoval reads a proof of a chat. It does not check the signature: most proofs are known already.
+func ReadRemoval(proof *RemovalProof, chat demes.ChatID) (*RemovalBody, error) {
+	if len(proof.GetBody()) > demes.MaxEventBody {
+		return nil, fmt.Errorf("removal proof: %w", ErrTooLarge)
 	}
 	body := &RemovalBody{}
-	if err := Unmarshal(note.GetBody(), body); err != nil {
+	if err := Unmarshal(proof.GetBody(), body); err != nil {
 		return nil, err
 	}
 	if demes.ChatID(HashOf(body.GetChat())) != chat {
-		return nil, fmt.Errorf("removal note of another chat: %w", ErrInvalid)
+		return nil, fmt.Errorf("removal proof of another chat: %w", ErrInvalid)
 	}
 	return body, nil
 }
 
-// IsSignedRemoval reports whether a note has the signature of the device that it names.
-func IsSignedRemoval(note *RemovalNote) bool {
-	return Verify(note.GetDevice(), LabelRemoval, note.GetBody(), note.GetSignature())
+// IsSignedRemoval reports whether a proof has the signature of the device that it names.
+func IsSignedRemoval(proof *RemovalProof) bool {
+	return Verify(proof.GetDevice(), LabelRemoval, proof.GetBody(), proof.GetSignature())
 }

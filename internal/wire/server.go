@@ -29,7 +29,7 @@ func ServerPass(key ed25519.PrivateKey, chat demes.ChatID, generation uint64) st
 	return pathSegment(mac.Sum(nil))
 }
 
-// PushBox returns the secret of the box in which a device posts its notes about pushes to a server.
+// PushBox returns the secret of the box in which a device posts its memos about pushes to a server.
 func PushBox(key ed25519.PrivateKey, chat demes.ChatID, d demes.DeviceID) demes.Hash {
 	mac := hmac.New(sha256.New, key.Seed())
 	mac.Write([]byte("DeMes 1 push box\x00"))

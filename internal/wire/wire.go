@@ -47,8 +47,8 @@ const (
 	LabelFileLetter Label = "DeMes 1 file letter\x00"
 	LabelForward    Label = "DeMes 1 forward\x00"
 	LabelServer     Label = "DeMes 1 server proof\x00"
-	LabelPreviewKey Label = "DeMes 1 preview key\x00"
-	LabelPreview    Label = "DeMes 1 preview\x00"
+	LabelExcerptKey Label = "DeMes 1 preview key\x00"
+	LabelExcerpt    Label = "DeMes 1 preview\x00"
 )
 
 // Errors in messages from a peer.

@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/problem"
 	"github.com/demes-chat/demes/internal/api/route"
-	"github.com/demes-chat/demes/internal/chat/feature/linkpreview/card"
+	"github.com/demes-chat/demes/internal/chat/feature/linkpreviews"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/node"
 )
@@ -72,7 +72,7 @@ func sendMessage(ctx context.Context, n *node.Node, in *sendInput) (*route.Answe
 	}
 	options := []outbox.Option{outbox.Forwarded(in.Body.Forwarded)}
 	if preview := in.Body.LinkPreview; preview != nil {
-		with, err := card.With(in.Body.Text, *preview)
+		with, err := linkpreviews.With(in.Body.Text, *preview)
 		options = append(options, with)
 		if err != nil {
 			return nil, err

@@ -30,7 +30,7 @@ import (
 // Signing in means to sign a question of this start of the node. A remembered browser
 // is good on the port where it was remembered and on no other, so that whoever takes
 // the port of a node that is off cannot pass the question on from another port
-// (spec/security.md#browsers).
+// (spec/security.md#security-of-browsers).
 
 const (
 	// maxBrowsers bounds the remembered browsers. The least recently used one is evicted.

@@ -30,7 +30,7 @@ import (
 //  3. The sweep removes the workers, and returns to the entrance.
 //  4. The entrance opens the page with the fragment.
 //
-// spec/security.md#browsers says what this does not prevent.
+// spec/security.md#security-of-browsers says what this does not prevent.
 
 const (
 	// sweepPath looks like a file and begins with underscores: many workers leave those alone.

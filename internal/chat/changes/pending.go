@@ -12,16 +12,16 @@ import (
 // maxPending bounds the pending changes in a chat's view, which is sent whole at each update. The newest are shown.
 const maxPending = 32
 
-// Preview returns the state and the changes that would result if the events settled in this order. It applies the
+// Predict returns the state and the changes that would result if the events settled in this order. It applies the
 // rules of the settled log, so a new setting needs no code here. The caller must not modify the state.
-func (c *Changes) Preview(events []*demes.Event) (*ledger.State, []demes.ChangeView) {
+func (c *Changes) Predict(events []*demes.Event) (*ledger.State, []demes.ChangeView) {
 	if len(events) == 0 {
 		return c.facts.State(), nil
 	}
 	state, snapshot := c.facts.State().Clone(), memberlog.Of(c.facts.State())
 	var all []demes.ChangeView
 	for i, e := range events {
-		if !state.Preview(e) {
+		if !state.ApplyPending(e) {
 			continue
 		}
 		entry := &journal.Entry{Index: state.Head.Index + 1 + uint64(i), LogMs: e.SentAt, Event: e}

@@ -234,7 +234,7 @@ func (fr *Fetcher) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 			answer.Contents = append(answer.Contents, &wire.Content{Device: e.ID.Device[:], Seq: e.ID.Seq, Plain: fr.contents.timers.unexpiredContent(e)})
 		}
 	}
-	answer.Removals = fr.roster.RemovalNotesFor(fr.peers.Peer(from))
+	answer.Removals = fr.roster.RemovalProofsFor(fr.peers.Peer(from))
 	fr.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: answer}})
 	return nil
 }

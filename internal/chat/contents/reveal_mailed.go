@@ -98,8 +98,8 @@ func (fr *Fetcher) StoreSupplied(from demes.DeviceID, supplied []*wire.Content) 
 			plains[id] = one.GetPlain()
 		}
 	}
-	place := func(entry journal.Entry) uint64 { return cmp.Or(entry.Index, math.MaxUint64) }
-	slices.SortStableFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(place(a), place(b)) })
+	rank := func(entry journal.Entry) uint64 { return cmp.Or(entry.Index, math.MaxUint64) }
+	slices.SortStableFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(rank(a), rank(b)) })
 	var settled []demes.EventID
 	for _, entry := range entries {
 		if id := entry.Event.ID; !fr.storeSuppliedEntry(from, &entry, plains[id]) {

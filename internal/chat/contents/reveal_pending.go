@@ -133,7 +133,7 @@ func (fr *Fetcher) revealPending(to demes.DeviceID, refs []*wire.EventRef) error
 		}
 	}
 	if len(answer.Contents) > 0 {
-		answer.Removals = fr.roster.RemovalNotesFor(fr.peers.Peer(to))
+		answer.Removals = fr.roster.RemovalProofsFor(fr.peers.Peer(to))
 		fr.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: answer}})
 	}
 	return nil

@@ -26,18 +26,18 @@ var (
 	ErrBaseMismatch = errors.New("it does not fit the last status that came")
 )
 
-// place is the position of a status in the sequence of statuses.
-type place struct{ line, term, number uint64 }
+// serial is the position of a status in the sequence of statuses.
+type serial struct{ line, term, number uint64 }
 
 // sameTerm reports whether two status broadcasts were sent in the same term of the same Raft group, and so come
 // from the same leader.
-func (p place) sameTerm(other place) bool { return p.line == other.line && p.term == other.term }
+func (p serial) sameTerm(other serial) bool { return p.line == other.line && p.term == other.term }
 
 type pair [2]demes.DeviceID
 
 // version is an immutable snapshot of one status from the host.
 type version struct {
-	place
+	serial
 	table   table
 	head    *wire.SignedHead
 	reports map[pair]*wire.Report
@@ -52,9 +52,9 @@ type Encoder struct {
 // Next gives the encoder the latest status (the members' presence and receipts) for the Raft leader to broadcast
 // as deltas. The line parameter is the Raft group's ID.
 func (e *Encoder) Next(line uint64, s *wire.Status) {
-	v := &version{place: place{line, s.GetTerm(), 1}, table: tableOf(s), head: s.GetHead()}
+	v := &version{serial: serial{line, s.GetTerm(), 1}, table: tableOf(s), head: s.GetHead()}
 	// Within a term, the previous latency reports are retained if s has none.
-	if e.last != nil && v.sameTerm(e.last.place) {
+	if e.last != nil && v.sameTerm(e.last.serial) {
 		v.number, v.reports = e.last.number+1, e.last.reports
 	}
 	if len(s.GetReports()) > 0 {
@@ -79,7 +79,7 @@ func (r *Recipient) Restart() { *r = Recipient{wantsFull: true} }
 // For returns the changes in the members' presence and receipts that recipient r has not been sent yet, and marks
 // them as sent. It returns nil if there is nothing to send.
 func (e *Encoder) For(r *Recipient) *wire.Status {
-	if !r.wantsFull && (r.lastSent == nil || !r.lastSent.sameTerm(e.last.place)) {
+	if !r.wantsFull && (r.lastSent == nil || !r.lastSent.sameTerm(e.last.serial)) {
 		return nil
 	}
 	s, known := e.since[r.lastSent]
@@ -122,7 +122,7 @@ func (v *version) since(old *version) *wire.Status {
 
 // Decoder reconstructs the host's status from deltas on a member. The zero value is ready to use.
 type Decoder struct {
-	place
+	serial
 	table table
 }
 
@@ -135,15 +135,15 @@ func (d *Decoder) Has(line, term uint64) bool {
 // Apply applies the delta in s and returns the resulting full status of all devices. It returns ErrOld for a stale
 // delta. After ErrBaseMismatch, the caller must request the full status.
 func (d *Decoder) Apply(line uint64, s *wire.Status) (*wire.Status, error) {
-	next, from := place{line, s.GetTerm(), s.GetDelta().GetNumber()}, d.table
-	isOldNumber := next.sameTerm(d.place) && next.number <= d.number
+	next, from := serial{line, s.GetTerm(), s.GetDelta().GetNumber()}, d.table
+	isOldNumber := next.sameTerm(d.serial) && next.number <= d.number
 	isOldTerm := line == d.line && next.term < d.term
 	switch after := s.GetDelta().GetAfter(); {
 	case isOldNumber || isOldTerm:
 		return nil, ErrOld
 	case after == 0:
 		from = nil
-	case !next.sameTerm(d.place) || after != d.number:
+	case !next.sameTerm(d.serial) || after != d.number:
 		*d = Decoder{}
 		return nil, ErrBaseMismatch
 	}
@@ -152,6 +152,6 @@ func (d *Decoder) Apply(line uint64, s *wire.Status) (*wire.Status, error) {
 		*d = Decoder{}
 		return nil, ErrBaseMismatch
 	}
-	d.place, d.table = next, t
+	d.serial, d.table = next, t
 	return t.status(), nil
 }

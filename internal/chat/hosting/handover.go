@@ -13,13 +13,13 @@ func (h *Hosting) Depart() (busy bool) { return h.handoverToNext(wire.HostRecord
 
 // handoverToNext starts or continues a transfer to the next eligible member, and reports whether one is in progress.
 func (h *Hosting) handoverToNext(cause wire.HostRecord_Cause) (busy bool) {
-	if !h.hosts.Raft().IsHost() || h.facts.Moving() {
+	if !h.hosts.Raft().IsHost() || h.facts.IsSwitchingLine() {
 		return false
 	}
 	if h.continueHandover() {
 		return true
 	}
-	if _, moving := h.hosts.Raft().Group().HandingOver(); moving {
+	if _, isHandingOver := h.hosts.Raft().Group().HandingOver(); isHandingOver {
 		return true
 	}
 	next, any := h.nextSuccessor(cause)
@@ -138,7 +138,7 @@ func (h *Hosting) continueHandover() bool {
 		return false
 	}
 	h.hosts.ScheduleDuties(HandoverStepInterval)
-	if _, moving := g.HandingOver(); moving || g.Changing() {
+	if _, isHandingOver := g.HandingOver(); isHandingOver || g.Changing() {
 		return true
 	}
 	voters := g.Voters()

@@ -27,7 +27,7 @@ const maxRanked = 64
 
 // IsTermOpen reports whether this device is Raft leader and has proposed the first log record of its term.
 func (h *Hosting) IsTermOpen() bool {
-	return h.hosts.Raft().IsHost() && !h.facts.Moving() && h.term != 0
+	return h.hosts.Raft().IsHost() && !h.facts.IsSwitchingLine() && h.term != 0
 }
 
 // ManageCouncil runs the Raft leader's periodic work: it maintains the council (the Raft voters), upgrades the
@@ -170,7 +170,7 @@ func (h *Hosting) steerHost() {
 	switch to, advice := h.steering.Advise(h.facts.Now().Mono, h.facts.Self(), ranks); advice {
 	case centrality.Survey:
 		h.startSurvey()
-	case centrality.Move:
+	case centrality.HandOver:
 		h.startHandover(to, wire.HostRecord_OUTRANKED)
 	}
 	if h.steering.HasRivals() {

@@ -35,7 +35,7 @@ type Sequencer struct {
 // ProposePending proposes the pending events to Raft if this device is the leader. Otherwise it clears this
 // device's leader state.
 func (sq *Sequencer) ProposePending() {
-	if !sq.hosts.Raft().IsHost() || sq.facts.Moving() || sq.facts.FatalError() != nil {
+	if !sq.hosts.Raft().IsHost() || sq.facts.IsSwitchingLine() || sq.facts.FatalError() != nil {
 		sq.hosting.EndTerm()
 		return
 	}
@@ -167,7 +167,7 @@ func (sq *Sequencer) ProposeFork(e *demes.Event, from demes.DeviceID) {
 		return
 	}
 	isFork := e.ID.Seq == m.LastSeq+1 && e.Prev != m.LastHash
-	if !isFork || sq.facts.Moving() || sq.facts.FatalError() != nil {
+	if !isFork || sq.facts.IsSwitchingLine() || sq.facts.FatalError() != nil {
 		return
 	}
 	// A follower forwards the event to the leader, unless the leader sent it.

@@ -38,7 +38,7 @@ func (vs *Voters) atTakeover() []demes.DeviceID {
 // reports whether a change is in progress.
 func (vs *Voters) adjustCouncil() (changing bool) {
 	g := vs.hosts.Raft().Group()
-	if _, moving := g.HandingOver(); g.Changing() || moving {
+	if _, isHandingOver := g.HandingOver(); g.Changing() || isHandingOver {
 		vs.hosts.ScheduleDuties(DutyInterval)
 		return true
 	}

@@ -36,7 +36,7 @@ func (m *Mailbox) SayFarewell() {
 }
 
 // UsesServer reports whether the chat's mailbox is at its own server, was there before it was turned off, or is moving
-// there by a link that the user has opened. That needs no consent to public relays (spec/server.md#consent).
+// there by a link that the user has opened. That needs no consent to public relays (spec/server.md#known-servers).
 func (m *Mailbox) UsesServer() bool {
 	last := m.boxes.lastOpen()
 	if last == nil { // a device that is out still posts its farewell

@@ -48,7 +48,7 @@ func (in *inbox) judgeExpulsions() {
 		if in.facts.Gone() || x.GetIndex() <= in.facts.State().Head.Index {
 			continue
 		}
-		in.membership.HandleRemovalNotes([]*wire.RemovalNote{x.GetNote()})
+		in.membership.HandleRemovalProofs([]*wire.RemovalProof{x.GetProof()})
 		isMember := !in.roster.IsOut(x.from)
 		isProven := in.roster.RemovalOf(me) != nil || isMember && ledger.MayRemove(members[x.from], me)
 		switch {

@@ -18,7 +18,7 @@ func (in *inbox) applyOrder(l *letter) (done bool) {
 		l.isOfLeftLine = false
 		return in.applyInLine(l)
 	}
-	if in.facts.Moving() {
+	if in.facts.IsSwitchingLine() {
 		in.replication.StepUpToFork(l.from, l.Order)
 		return false
 	}

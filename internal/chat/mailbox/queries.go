@@ -100,7 +100,7 @@ func (lg localLog) hasEvent(mark demes.Mark) bool {
 // can verify it later.
 func (lg localLog) isLastHost() bool {
 	facts := lg.facts
-	maySign := facts.Checked() && facts.FatalError() == nil && !facts.Moving()
+	maySign := facts.Checked() && facts.FatalError() == nil && !facts.IsSwitchingLine()
 	return facts.State().Host == facts.Self() && maySign
 }
 

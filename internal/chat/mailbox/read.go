@@ -152,7 +152,7 @@ func (in *inbox) recordMetadata(l *letter) {
 // queues the sender's requests for a resend or for message contents.
 func (in *inbox) handleReceipt(l *letter) {
 	r := in.readers.recipient(l.from)
-	in.membership.HandleRemovalNotes(l.GetHave().GetRemovals())
+	in.membership.HandleRemovalProofs(l.GetHave().GetRemovals())
 	if len(l.Events) > 0 || l.Order != nil {
 		in.writer.recordReceived()
 	}
@@ -251,7 +251,7 @@ func (in *inbox) stepSlip(from demes.DeviceID, s *wire.Slip, raw []byte) {
 // retryState returns the current state of all that a waiting letter may depend on.
 func (in *inbox) retryState() retryState {
 	_, hosted := in.hosts.CurrentHost()
-	return retryState{in.progress(), in.proofs.Version(), hosted, in.facts.Moving()}
+	return retryState{in.progress(), in.proofs.Version(), hosted, in.facts.IsSwitchingLine()}
 }
 
 // retryWaiting retries the waiting letters until they make no more progress, and drops those that have expired.

@@ -210,8 +210,8 @@ func (rs *Readers) isCutOff(d demes.DeviceID) bool {
 	if r == nil {
 		return false
 	}
-	hasMissedMove := rs.looksElsewhere(r) && !rs.facts.State().LinksBrowsers()
-	return hasMissedMove || r.OffAt != 0
+	hasMissedBox := rs.looksElsewhere(r) && !rs.facts.State().LinksBrowsers()
+	return hasMissedBox || r.OffAt != 0
 }
 
 // isExpelled reports whether a device is out of the settled log, or revoked.

@@ -64,7 +64,7 @@ func (rj *rejoins) recordKeyFrame(l *letter) {
 // is read to its end, because a later letter may end that epoch.
 func (rj *rejoins) stepKeyFrames() {
 	state, frames := rj.facts.State(), rj.frames
-	if len(frames) == 0 || rj.facts.Moving() {
+	if len(frames) == 0 || rj.facts.IsSwitchingLine() {
 		return
 	}
 	for _, d := range demes.SortedDevices(frames) {
@@ -101,7 +101,7 @@ func (rj *rejoins) isAskedForKeys() bool {
 func (rj *rejoins) keyFrameToPost(offer bool) *wire.Frame {
 	var f *wire.Frame
 	switch {
-	case rj.facts.Moving():
+	case rj.facts.IsSwitchingLine():
 	case rj.keys.NeedsKeys() && len(rj.peers.ConnectedMembers()) == 0:
 		f = rj.keys.RejoinRequest()
 	case rj.isAskedForKeys() || offer:

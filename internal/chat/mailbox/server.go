@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Servers lists the endpoints (scheme, host and port) that a device knows to be servers (spec/server.md#consent).
+// Servers lists the endpoints (scheme, host and port) that a device knows to be servers (spec/server.md#known-servers).
 type Servers []string
 
 // Has reports whether a relay is a mailbox at one of the servers.

@@ -154,7 +154,7 @@ func (st *stragglers) expulsionOf(d demes.DeviceID) *wire.Expulsion {
 	out := &wire.Expulsion{Device: d[:], Index: st.facts.State().Gone[d].Index, Left: st.roster.Departed(d)}
 	for _, removal := range st.roster.Excluded().GetRemovals() {
 		if wire.Device(removal.GetDevice()) == d {
-			out.Note = removal.GetNote()
+			out.Proof = removal.GetProof()
 		}
 	}
 	return out

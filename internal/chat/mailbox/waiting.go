@@ -23,9 +23,9 @@ type waitlist struct {
 // retryState is what a waiting letter may depend on.
 type retryState struct {
 	progress
-	proofs proof.Version
-	hosted bool // a host is known
-	moving bool // this device is moving to another line
+	proofs          proof.Version
+	hosted          bool // a host is known
+	isSwitchingLine bool // this device is moving to another line
 }
 
 // add appends a letter if there is room. Letters that need no resend are evicted for it, oldest first.

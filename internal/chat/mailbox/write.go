@@ -284,7 +284,7 @@ func (w *Writer) have() *wire.Have {
 	var inThisLine session.Peer
 	inThisLine.RecordLine(facts.State().Head.Line)
 	return &wire.Have{
-		Head: wire.PutHead(facts.State().Head), Marks: wire.PutMarks(marks), Removals: w.roster.RemovalNotesFor(&inThisLine),
+		Head: wire.PutHead(facts.State().Head), Marks: wire.PutMarks(marks), Removals: w.roster.RemovalProofsFor(&inThisLine),
 		Version: &wire.Version{Release: wire.Release},
 	}
 }

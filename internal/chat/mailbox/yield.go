@@ -26,8 +26,8 @@ type yielding struct {
 
 // awaitTurn delays a repetition by this device's place among the members.
 func (y *yielding) awaitTurn(lg localLog) {
-	place := slices.Index(demes.SortedDevices(lg.facts.State().Members), lg.facts.Self())
-	y.until = timing.Mono(lg.now()) + timing.Mono(max(place, 0)%turns*turnDelay)
+	rank := slices.Index(demes.SortedDevices(lg.facts.State().Members), lg.facts.Self())
+	y.until = timing.Mono(lg.now()) + timing.Mono(max(rank, 0)%turns*turnDelay)
 }
 
 // recordRepeater records that a member is posting a repetition. If this device is too, the one with the lower id goes on.

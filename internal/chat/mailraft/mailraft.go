@@ -138,7 +138,7 @@ func (r *Raft) Leads() bool { return r.isNeeded() && r.mail().Leads() }
 // isNeeded reports whether this device has a vote, and cannot use it over links.
 func (r *Raft) isNeeded() bool {
 	g := r.hosts.Raft().Group()
-	mayAct := r.facts.Checked() && r.facts.FatalError() == nil && !r.facts.Moving()
+	mayAct := r.facts.Checked() && r.facts.FatalError() == nil && !r.facts.IsSwitchingLine()
 	if g == nil || !mayAct {
 		return false
 	}

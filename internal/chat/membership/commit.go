@@ -223,8 +223,8 @@ func (m *Membership) addRemovals(commit *wire.Commit, order *mls.Commit, leaves 
 		order.Remove = append(order.Remove, at)
 		removal := m.roster.RemovalOf(m.facts.State().Members[d])
 		commit.RevokedOwn = commit.RevokedOwn || removal.GetPerson()
-		if note := removal.GetNote(); note != nil {
-			commit.Notes = append(commit.Notes, note)
+		if proof := removal.GetProof(); proof != nil {
+			commit.RemovalProofs = append(commit.RemovalProofs, proof)
 		}
 		commit.Changes = append(commit.Changes, &wire.Change{Kind: &wire.Change_Remove{Remove: d[:]}})
 	}

@@ -15,7 +15,7 @@ func (js *JoinServer) mayReturn(device demes.DeviceID, body *wire.JoinBody, ask 
 	_, hasKey := wire.Bytes32(body.GetInviteKey())
 	// It may if its owner is a member again, or if another partition of the chat has already readmitted it.
 	withPerson := js.roster.MayFollow(device) && js.roster.PersonOf(device) == accountOf(body)
-	elsewhere := js.AcceptsAdmission(device, ask.GetCard().GetAdmission()) && !js.roster.WasRemoved(accountOf(body))
+	elsewhere := js.AcceptsAdmission(device, ask.GetAdvert().GetAdmission()) && !js.roster.WasRemoved(accountOf(body))
 	asksToReturn := hasKey && ask.GetReturns()
 	entitled := withPerson || elsewhere
 	return asksToReturn && entitled && js.facts.State().MayInvite(js.facts.Self())

@@ -69,7 +69,7 @@ func (js *JoinServer) HandleJoin(from demes.DeviceID, address string, ask *wire.
 	if answer.GetState() == wire.JoinAnswer_REFUSED && isPending(device) {
 		answer = js.addWaitReason(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING}) // after a refusal it would give up, and become a member anyway
 	}
-	isNewDevice := ask.GetCard() == nil && !body.GetKeeper()
+	isNewDevice := ask.GetAdvert() == nil && !body.GetKeeper()
 	if answer.GetState() == wire.JoinAnswer_WAITING && isNewDevice && !js.isOut(accountOf(body)) {
 		js.explainToMember(device, accountOf(body), answer)
 	}
@@ -146,17 +146,17 @@ func (js *JoinServer) handleVerified(device demes.DeviceID, address string, body
 	if err != nil {
 		return refuse(demes.CodeRefused)
 	}
-	reentersUninvited := ask.GetCard() != nil && len(body.GetInviteKey()) == 0
+	reentersUninvited := ask.GetAdvert() != nil && len(body.GetInviteKey()) == 0
 	switch reason := js.membership.stateForJoins().CheckJoin(js.facts.Self(), body, device); {
 	case js.membership.excludes(body):
 		return refuse(demes.CodeRefused)
 	case reentersUninvited && js.roster.IsRemovedInLog(accountOf(body)):
-		return refuse(demes.CodeRefused) // the card in this response makes it ask again, with a key for an invite
+		return refuse(demes.CodeRefused) // the advert in this response makes it ask again, with a key for an invite
 	case reason == ledger.VoidFull:
 		return refuse(demes.CodeChatFull)
 	case reason == "" && address != MailAddress && js.isHeldOpen(body): // the mailbox knows who was in time
 		return js.addWaitReason(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
-	case reason == "" && js.AcceptsAdmission(device, ask.GetCard().GetAdmission()):
+	case reason == "" && js.AcceptsAdmission(device, ask.GetAdvert().GetAdmission()):
 		return js.addWaitReason(js.admit(device, who))
 	case reason == "" && isKnock(js.facts.State(), body) && ask.GetReturns():
 		return refuse(demes.CodeRefused)

@@ -142,7 +142,7 @@ func (js *JoinServer) PublishKeeperAddresses() {
 			js.hosts.ScheduleDuties(at - js.facts.Now().Mono)
 			continue
 		}
-		if _, err := js.submitKeeper(&wire.KeeperChange{Kind: &wire.KeeperChange_Moved{Moved: &wire.KeeperPlace{Device: device[:], Addresses: p.addresses}}}); err == nil {
+		if _, err := js.submitKeeper(&wire.KeeperChange{Kind: &wire.KeeperChange_NewAddresses{NewAddresses: &wire.KeeperAddresses{Device: device[:], Addresses: p.addresses}}}); err == nil {
 			p.publishedAt = js.facts.Now().Mono
 		}
 	}

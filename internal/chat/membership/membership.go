@@ -134,7 +134,7 @@ func (m *Membership) Remove(device demes.DeviceID) error {
 		m.storeRemovals(removals)
 	}
 	if person {
-		m.signRemovalNotes(removals)
+		m.signRemovalProofs(removals)
 		m.storeRemovals(removals)
 		m.cancelAll(func(Invite) bool { return true })
 		m.revokeCancelled()

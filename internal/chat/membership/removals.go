@@ -92,7 +92,7 @@ func (m *Membership) commitSettled(e *demes.Event, void string, removals []*wire
 	for _, r := range removals {
 		r.Line, r.Index = m.facts.State().Head.Line, m.facts.State().Head.Index
 	}
-	m.attachNotes(removals, commit.GetNotes())
+	m.attachProofs(removals, commit.GetRemovalProofs())
 	m.storeRemovals(removals)
 	if slices.ContainsFunc(removals, (*wire.Removal).GetPerson) {
 		m.cancelAll(func(i Invite) bool { return !commit.GetRevokedOwn() || i.Author != e.ID.Device })
@@ -103,11 +103,11 @@ func (m *Membership) commitSettled(e *demes.Event, void string, removals []*wire
 // oldest are evicted.
 func (m *Membership) storeRemovals(removals []*wire.Removal) {
 	for _, r := range removals {
-		m.dropNotesSignedBy(r)
+		m.dropProofsSignedBy(r)
 		all := slices.DeleteFunc(m.roster.Excluded().Removals, func(old *wire.Removal) bool {
 			same := slices.Equal(old.GetDevice(), r.GetDevice())
-			if same && r.GetNote() == nil && old.GetSinceIndex() == r.GetSinceIndex() {
-				r.Note = old.GetNote()
+			if same && r.GetProof() == nil && old.GetSinceIndex() == r.GetSinceIndex() {
+				r.Proof = old.GetProof()
 			}
 			return same
 		})
@@ -167,8 +167,8 @@ func (m *Membership) knewRemoval(e *demes.Event, account demes.AccountID) bool {
 		if !session.IsOfPerson(r, account) {
 			return false
 		}
-		// A stored removal of 0.0.2 has no note, and has revoked no links in the log.
-		refusesOldLinks := e.ID.Device == m.facts.Self() || r.GetNote() != nil
+		// A stored removal of 0.0.2 has no proof, and has revoked no links in the log.
+		refusesOldLinks := e.ID.Device == m.facts.Self() || r.GetProof() != nil
 		return !refusesOldLinks || !here || author.SinceIndex >= r.GetIndex() || m.roster.SeenBy(e) < r.GetIndex()
 	}
 	return author != nil && !slices.ContainsFunc(m.roster.Excluded().GetRemovals(), missed)
@@ -205,7 +205,7 @@ func (m *Membership) Enforce() {
 	if m.enforced || me == nil {
 		return
 	}
-	if m.facts.Moving() || !m.facts.Checked() || m.outbox.CheckWritable() != nil {
+	if m.facts.IsSwitchingLine() || !m.facts.Checked() || m.outbox.CheckWritable() != nil {
 		return
 	}
 	m.enforced = true

@@ -10,7 +10,7 @@ import (
 // responsible for removing it.
 func (m *Membership) RemoveRevoked(device demes.DeviceID) {
 	me, revoked := m.facts.State().Members[m.facts.Self()], m.facts.State().Members[device]
-	if me == nil || m.facts.Moving() {
+	if me == nil || m.facts.IsSwitchingLine() {
 		return
 	}
 	if revoked.Leaving || !ledger.MayRemove(me, revoked) { // the host removes silenced members

@@ -32,7 +32,7 @@ func newAck(m *wire.SignedHead, body *wire.HeadBody) ack {
 		Ack: council.Ack{
 			Signer: wire.Device(m.GetDevice()), Index: head.Index, Term: body.GetTerm(), Settled: head.Index - body.GetUnsettled(),
 		},
-		head: head, seated: body.GetSeated(), runs: readRuns(body.GetPlaces()),
+		head: head, seated: body.GetSeated(), runs: readRuns(body.GetRuns()),
 		raw: &wire.SignedHead{Body: m.GetBody(), Device: m.GetDevice(), Signature: m.GetSignature()},
 	}
 }

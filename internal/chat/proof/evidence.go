@@ -68,7 +68,7 @@ func (p *Proofs) Accepts(e Evidence, record *wire.Record) bool {
 	if wire.IsResigned(record) {
 		return false
 	}
-	_, isDisputed := p.signedPlace(e, index)
+	_, isDisputed := p.signedSlotID(e, index)
 	if p.isSigned(state.Council, e, index) && !isDisputed || p.facts.Config().Planted.Has(planted.Gullible) {
 		return true
 	}

@@ -5,7 +5,7 @@
 //
 //	acks.go      which acks this device keeps, and how far they prove its log
 //	sign.go      what it signs
-//	places.go    the slots and terms that it signs, and takes from others
+//	slot_ids.go    the slots and terms that it signs, and takes from others
 //	prospect.go  what its Raft log would settle
 //	evidence.go  whether an entry of another device's order may settle
 //	links.go     the exchange over links
@@ -156,7 +156,7 @@ func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, slot uint
 		return
 	}
 	p.followLine()
-	p.trackPlace(entry, slot)
+	p.trackSlotID(entry, slot)
 	k, state := &p.stored, p.facts.State()
 	if entry.Event != nil {
 		p.signOwnRemoval()

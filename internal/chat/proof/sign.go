@@ -12,7 +12,7 @@ import (
 func (p *Proofs) maySign() bool {
 	self := p.facts.Self()
 	hasVoted := p.hosts.Raft().Group() != nil || p.facts.State().Votes(self) || slices.Contains(p.stored.Former, self)
-	return hasVoted && p.facts.FatalError() == nil && !p.facts.Moving()
+	return hasVoted && p.facts.FatalError() == nil && !p.facts.IsSwitchingLine()
 }
 
 // sign returns this device's ack of a head that it has settled, or has from the leader of its term. The ack must not

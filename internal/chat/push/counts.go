@@ -8,10 +8,10 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A card counts the messages that its browser lacks, and that nobody has read or deleted (spec/server.md#cards).
+// A notification counts the messages that its browser lacks, and that nobody has read or deleted (spec/server.md#notifications).
 
 const (
-	// maxCounted bounds the messages that a server remembers of one chat. No card shows a higher number.
+	// maxCounted bounds the messages that a server remembers of one chat. No notification shows a higher number.
 	maxCounted = 1_000
 	// chatPrefix is how many characters of its id name a chat in a Correction.
 	chatPrefix = 8
@@ -29,7 +29,7 @@ func (c counted) after(author demes.DeviceID, seq uint64) []uint64 {
 	return c[author][at:]
 }
 
-// countFor returns the number on a subscriber's card.
+// countFor returns the number on a subscriber's notification.
 func (p *Pushes) countFor(s *subscriber) (count int) {
 	for author := range p.stored.Counted {
 		if !p.isBarred(s, author) {

@@ -59,14 +59,14 @@ func (p *Pushes) AddGuest(d demes.DeviceID, g Guest, awaited []demes.DeviceID, b
 	}
 }
 
-// StepGuestNote handles the encrypted note of a device that has asked to join.
-func (p *Pushes) StepGuestNote(d demes.DeviceID, sealed []byte) {
+// StepGuestMemo handles the encrypted memo of a device that has asked to join.
+func (p *Pushes) StepGuestMemo(d demes.DeviceID, sealed []byte) {
 	g := p.stored.Guests[d]
 	if g == nil {
 		return
 	}
-	if note, err := wire.OpenGuestNote(p.facts.Config().Key, d, p.facts.ChatID(), sealed); err == nil {
-		p.subscribe(d, &wire.PushNote{Subscription: note.GetSubscription(), Limited: note.GetLimited()}, g.IsBrowser)
+	if memo, err := wire.OpenGuestMemo(p.facts.Config().Key, d, p.facts.ChatID(), sealed); err == nil {
+		p.subscribe(d, &wire.PushMemo{Subscription: memo.GetSubscription(), Limited: memo.GetLimited()}, g.IsBrowser)
 	}
 }
 

@@ -63,10 +63,10 @@ func (p *Pushes) readBy(d, author demes.DeviceID) (seq uint64) {
 	return seq
 }
 
-// recordReport stores what a note says of its sender's person, and applies that to their browsers.
-func (p *Pushes) recordReport(from demes.DeviceID, note *wire.PushNote) {
+// recordReport stores what a memo says of its sender's person, and applies that to their browsers.
+func (p *Pushes) recordReport(from demes.DeviceID, memo *wire.PushMemo) {
 	state := p.facts.State()
-	if !state.IsMember(from) || note.GetMute() == nil && len(note.GetRead()) == 0 {
+	if !state.IsMember(from) || memo.GetMute() == nil && len(memo.GetRead()) == 0 {
 		return
 	}
 	person := state.AccountOf(from).String()
@@ -75,10 +75,10 @@ func (p *Pushes) recordReport(from demes.DeviceID, note *wire.PushNote) {
 	}
 	r := cmp.Or(p.stored.People[person][from], &report{})
 	p.stored.People[person][from], p.isDirty = r, true
-	if mute := (Mute{note.GetMute().GetUntilMs(), note.GetMute().GetStamp()}); note.GetMute() != nil && mute != r.Mute {
+	if mute := (Mute{memo.GetMute().GetUntilMs(), memo.GetMute().GetStamp()}); memo.GetMute() != nil && mute != r.Mute {
 		r.Mute, r.MutedAt = mute, p.facts.Now().Wall
 	}
-	for _, mark := range note.GetRead() {
+	for _, mark := range memo.GetRead() {
 		if author := wire.Device(mark.GetDevice()); state.IsMember(author) {
 			r.Read.raise(author, mark.GetSeq())
 		}

@@ -3,21 +3,21 @@
 //
 // Pushes is the server's side:
 //
-//	push.go         when a push is due
-//	subscribers.go  the browsers that it can wake
-//	people.go       what their people have read and muted
-//	counts.go       the unread messages of each browser
-//	guests.go       pushes for a join
-//	ring.go         pushes for a call
-//	cards.go        the body of a push
-//	wake.go         a push and its result, as the caller sees them
+//	push.go           when a push is due
+//	subscribers.go    the browsers that it can wake
+//	people.go         what their people have read and muted
+//	counts.go         the unread messages of each browser
+//	guests.go         pushes for a join
+//	ring.go           pushes for a call
+//	notifications.go  the body of a push
+//	wake.go           a push and its result, as the caller sees them
 //
-// PushNotes is a member's side:
+// Memos is a member's side:
 //
-//	notes.go        its subscription, and its messages that need a push
-//	reports.go      what its user has read, muted and deleted
+//	memos.go          its subscription, and its messages that need a push
+//	reports.go        what its user has read, muted and deleted
 //
-// Both have a part in previews.go, the texts that authors seal for a push, and in results.go, the responses of the push
+// Both have a part in excerpts.go, the texts that authors seal for a push, and in results.go, the responses of the push
 // services.
 package push
 
@@ -91,7 +91,7 @@ type Pushes struct {
 	elsewhere      func(demes.DeviceID) Lasting
 	due            []Wake
 
-	previews map[demes.DeviceID]*wire.Previews // each author's newest, while a push may need it
+	excerpts map[demes.DeviceID]*wire.Excerpts // each author's newest, while a push may need it
 	ringing  marks                             // each caller's last call that has rung
 	outdated map[demes.DeviceID]bool           // the members who need a new offer
 }
@@ -99,7 +99,7 @@ type Pushes struct {
 // NewPushes returns the pushes of a chat. There are none on a device that is no server.
 func NewPushes(facts *session.Facts, roster *session.Roster, peers *session.Peers, out *session.Turn) *Pushes {
 	p := &Pushes{facts: facts, roster: roster, peers: peers, out: out}
-	p.previews, p.ringing, p.outdated = map[demes.DeviceID]*wire.Previews{}, marks{}, map[demes.DeviceID]bool{}
+	p.excerpts, p.ringing, p.outdated = map[demes.DeviceID]*wire.Excerpts{}, marks{}, map[demes.DeviceID]bool{}
 	p.stored.Subscribers, p.stored.Guests, p.stored.Seen = map[demes.DeviceID]*subscriber{}, map[demes.DeviceID]*Guest{}, marks{}
 	p.stored.Counted, p.stored.People = counted{}, map[string]reports{}
 	return p
@@ -110,39 +110,39 @@ func (p *Pushes) Restore(values journal.Values) {
 	_ = json.Unmarshal(values[valuePushes], &p.stored) // browsers repeat what is missing
 }
 
-// Step handles a note from a device's push box.
+// Step handles a memo from a device's push box.
 func (p *Pushes) Step(from demes.DeviceID, raw []byte) {
-	note := &wire.PushNote{}
-	if p.roster.IsOut(from) || wire.Unmarshal(raw, note) != nil {
+	memo := &wire.PushMemo{}
+	if p.roster.IsOut(from) || wire.Unmarshal(raw, memo) != nil {
 		return
 	}
 	p.deleteGuest(from)
-	p.subscribe(from, note, p.facts.State().Members[from].IsBrowser())
+	p.subscribe(from, memo, p.facts.State().Members[from].IsBrowser())
 	p.RecordOpen(from)
-	p.recordReport(from, note)
-	for _, seq := range note.GetEarlier()[:min(len(note.GetEarlier()), maxEarlier)] {
+	p.recordReport(from, memo)
+	for _, seq := range memo.GetEarlier()[:min(len(memo.GetEarlier()), maxEarlier)] {
 		p.addMessage(demes.EventID{Device: from, Seq: seq}, mailedAckTimeout)
 	}
-	p.addMessage(demes.EventID{Device: from, Seq: note.GetMessage()}, mailedAckTimeout)
-	p.addPreviews(from, note.GetPreviews())
-	for _, deleted := range note.GetDeleted()[:min(len(note.GetDeleted()), maxDeleted)] {
+	p.addMessage(demes.EventID{Device: from, Seq: memo.GetMessage()}, mailedAckTimeout)
+	p.addExcerpts(from, memo.GetExcerpts())
+	for _, deleted := range memo.GetDeleted()[:min(len(memo.GetDeleted()), maxDeleted)] {
 		p.deleteMessage(from, wire.GetRef(deleted))
 	}
-	for _, voter := range note.GetAwaited() {
+	for _, voter := range memo.GetAwaited() {
 		if wire.Device(voter) != from {
-			p.await(wire.Device(voter), from, note.GetAwaitedForJoin())
+			p.await(wire.Device(voter), from, memo.GetAwaitedForJoin())
 		}
 	}
-	for at, invited := range note.GetInvited() {
+	for at, invited := range memo.GetInvited() {
 		one := invitation{By: from}
-		if at < len(note.GetInvitedTo()) {
-			one.Chat = demes.ChatID(wire.HashOf(note.GetInvitedTo()[at]))
+		if at < len(memo.GetInvitedTo()) {
+			one.Chat = demes.ChatID(wire.HashOf(memo.GetInvitedTo()[at]))
 		}
 		if wire.Device(invited) != from {
 			p.invite(wire.Device(invited), one)
 		}
 	}
-	if note.GetTest() {
+	if memo.GetTest() {
 		p.test(from)
 	}
 }
@@ -232,7 +232,7 @@ func (p *Pushes) Review() {
 			p.advance(d, s)
 		}
 	}
-	p.prunePreviews()
+	p.pruneExcerpts()
 	if p.isDirty {
 		p.pruneCounted()
 		p.pruneReports()
@@ -316,7 +316,7 @@ func (p *Pushes) DrainOutdated() []demes.DeviceID {
 func (p *Pushes) AddToOffer(d demes.DeviceID, offer *wire.ServerOffer) {
 	box := p.boxOf(d)
 	offer.PushBox = box[:]
-	offer.PreviewKeys = p.previewKeysFor(d)
+	offer.ExcerptKeys = p.excerptKeysFor(d)
 	if seq := p.ringing[d]; seq != 0 {
 		offer.Ringing = wire.PutRef(demes.EventID{Device: d, Seq: seq})
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-func TestOnlyAMembersNoteWakesAValidSubscriber(t *testing.T) {
+func TestOnlyAMembersMemoWakesAValidSubscriber(t *testing.T) {
 	for name, tc := range map[string]struct {
 		padding, want                               int
 		isInstalled, isStranger, isLeaving, isAcked bool
@@ -33,13 +33,13 @@ func TestOnlyAMembersNoteWakesAValidSubscriber(t *testing.T) {
 			if !tc.isInstalled {
 				members[reader].Addresses = []string{wire.BrowserAddress}
 			}
-			note := &wire.PushNote{Subscription: wire.Marshal(&wire.Subscription{Endpoint: "https://push.example/" + strings.Repeat("x", tc.padding)})}
+			memo := &wire.PushMemo{Subscription: wire.Marshal(&wire.Subscription{Endpoint: "https://push.example/" + strings.Repeat("x", tc.padding)})}
 			if tc.isAcked {
-				note.Held = []*wire.Mark{{Device: author[:], Seq: 7}}
+				memo.Held = []*wire.Mark{{Device: author[:], Seq: 7}}
 			}
 			p := NewPushes(d.Facts, d.Roster, d.Peers, d.Session.Turn)
-			p.Step(reader, wire.Marshal(note))
-			p.Step(author, wire.Marshal(&wire.PushNote{Message: 7}))
+			p.Step(reader, wire.Marshal(memo))
+			p.Step(author, wire.Marshal(&wire.PushMemo{Message: 7}))
 			d.Wait(ackTimeout)
 			p.Review()
 			if got := len(p.DrainWakes()); got != tc.want {
@@ -67,9 +67,9 @@ func TestACallIsPushedAtOnceAndOnce(t *testing.T) {
 			d := sessiontest.As(s, s.A[0])
 			caller, reader, members := s.A[1].ID, s.A[2].ID, d.Facts.State().Members
 			members[caller].Leaving, members[reader].Addresses = tc.isLeaving, []string{wire.BrowserAddress}
-			note := &wire.PushNote{Subscription: wire.Marshal(&wire.Subscription{Endpoint: "https://push.example/"})}
+			memo := &wire.PushMemo{Subscription: wire.Marshal(&wire.Subscription{Endpoint: "https://push.example/"})}
 			if tc.isBlocked {
-				note.Blocked = [][]byte{caller[:]}
+				memo.Blocked = [][]byte{caller[:]}
 			}
 			call := demes.EventID{Device: caller, Seq: 7}
 			presence := &wire.CallPresence{Role: wire.CallPresence_IN, Message: wire.PutRef(call), AgeMs: tc.ageMs}
@@ -77,7 +77,7 @@ func TestACallIsPushedAtOnceAndOnce(t *testing.T) {
 				presence.Device = s.A[0].ID[:]
 			}
 			p := NewPushes(d.Facts, d.Roster, d.Peers, d.Session.Turn)
-			p.Step(reader, wire.Marshal(note))
+			p.Step(reader, wire.Marshal(memo))
 			p.stored.Subscribers[reader].PausedUntil = d.Facts.Now().Wall + 1_000 // it has just had a push
 			p.AddMessage(call)
 			ring := func() []Wake {
@@ -86,7 +86,7 @@ func TestACallIsPushedAtOnceAndOnce(t *testing.T) {
 				return slices.DeleteFunc(p.DrainWakes(), func(w Wake) bool { return w.IsDecoy })
 			}
 			first := ring()
-			if len(first) != tc.want || tc.want == 1 && !first[0].Card.Rings() {
+			if len(first) != tc.want || tc.want == 1 && !first[0].Notification.Rings() {
 				t.Fatalf("the pushes are %+v, want %d for a call", first, tc.want)
 			}
 			d.Wait(minRingInterval)

@@ -10,11 +10,11 @@ import (
 // A member tells the server what its user has read, muted and deleted, because closed browsers cannot learn that
 // (spec/server.md#a-persons-browsers).
 
-// maxUnreported bounds the deletions that wait for a note. Further ones go on counting.
+// maxUnreported bounds the deletions that wait for a memo. Further ones go on counting.
 const maxUnreported = maxCounted
 
 // hasOtherBrowser reports whether the user has another device that the server may have to wake.
-func (n *PushNotes) hasOtherBrowser() bool {
+func (n *Memos) hasOtherBrowser() bool {
 	for d, m := range n.facts.State().Members {
 		isSibling := d != n.facts.Self() && m.IsBrowser() && n.roster.IsMine(d)
 		if isSibling && !n.roster.IsOut(d) {
@@ -24,20 +24,20 @@ func (n *PushNotes) hasOtherBrowser() bool {
 	return false
 }
 
-func (n *PushNotes) isMuted() bool { return n.facts.Now().Wall < n.wish.Mute.Until }
+func (n *Memos) isMuted() bool { return n.facts.Now().Wall < n.wish.Mute.Until }
 
 // muteToReport returns the user's choice, or nil if no browser needs it.
-func (n *PushNotes) muteToReport() *wire.PushNote_Mute {
+func (n *Memos) muteToReport() *wire.PushMemo_Mute {
 	mute := n.wish.Mute
 	if mute == (Mute{}) || n.wish.Subscription == nil && !n.hasOtherBrowser() {
 		return nil
 	}
-	return &wire.PushNote_Mute{UntilMs: mute.Until, Stamp: mute.Stamp}
+	return &wire.PushMemo_Mute{UntilMs: mute.Until, Stamp: mute.Stamp}
 }
 
 // RecordRead records that the user has read on. lastRead returns the last message that was read of each author, and is
 // called only if the server may learn that.
-func (n *PushNotes) RecordRead(lastRead func() map[demes.DeviceID]uint64) {
+func (n *Memos) RecordRead(lastRead func() map[demes.DeviceID]uint64) {
 	isPrivate := n.roster.HidesRead() || n.roster.IsSilent()
 	if len(n.boxes) == 0 || isPrivate || !n.hasOtherBrowser() {
 		return
@@ -49,17 +49,17 @@ func (n *PushNotes) RecordRead(lastRead func() map[demes.DeviceID]uint64) {
 	}
 }
 
-// addRead adds the read marks that the server lacks to a note.
-func (n *PushNotes) addRead(b *pushBox, note *wire.PushNote) {
+// addRead adds the read marks that the server lacks to a memo.
+func (n *Memos) addRead(b *pushBox, memo *wire.PushMemo) {
 	for _, author := range demes.SortedDevices(n.read) {
 		if seq := n.read[author]; seq > b.Read[author] {
-			note.Read = append(note.Read, &wire.Mark{Device: author[:], Seq: seq})
+			memo.Read = append(memo.Read, &wire.Mark{Device: author[:], Seq: seq})
 		}
 	}
 }
 
 // AddDeletion records that this device has deleted a message for everyone, by its event with the sequence number seq.
-func (n *PushNotes) AddDeletion(seq uint64, message demes.EventID) {
+func (n *Memos) AddDeletion(seq uint64, message demes.EventID) {
 	b := n.boxes[n.Pusher()]
 	if b == nil || seq <= n.deletion || len(b.Deleted) >= maxUnreported {
 		return
@@ -69,16 +69,16 @@ func (n *PushNotes) AddDeletion(seq uint64, message demes.EventID) {
 	n.persist()
 }
 
-func addDeleted(b *pushBox, note *wire.PushNote) {
+func addDeleted(b *pushBox, memo *wire.PushMemo) {
 	for _, id := range b.Deleted[:min(len(b.Deleted), maxDeleted)] {
-		note.Deleted = append(note.Deleted, wire.PutRef(id))
+		memo.Deleted = append(memo.Deleted, wire.PutRef(id))
 	}
 }
 
-// recordReported records that the server has a note's read marks and deletions.
-func (b *pushBox) recordReported(note *wire.PushNote) {
-	for _, mark := range note.GetRead() {
+// recordReported records that the server has a memo's read marks and deletions.
+func (b *pushBox) recordReported(memo *wire.PushMemo) {
+	for _, mark := range memo.GetRead() {
 		b.Read.raise(wire.Device(mark.GetDevice()), mark.GetSeq())
 	}
-	b.Deleted = slices.Delete(b.Deleted, 0, len(note.GetDeleted()))
+	b.Deleted = slices.Delete(b.Deleted, 0, len(memo.GetDeleted()))
 }

@@ -93,7 +93,7 @@ func (p *Pushes) test(d demes.DeviceID) {
 		s.tests = rate.NewLimiter(rate.Every(testRefill), testBurst)
 	}
 	if to := s.decode(); to != nil && s.tests.AllowN(time.UnixMilli(p.facts.Now().Mono), 1) {
-		p.due = append(p.due, Wake{To: d, Subscription: to, Card: Card{Step: StepTest}})
+		p.due = append(p.due, Wake{To: d, Subscription: to, Notification: Notification{Step: StepTest}})
 	}
 }
 
@@ -112,7 +112,7 @@ func (p *Pushes) Results() map[demes.DeviceID]demes.PushResultView {
 }
 
 // setLastPush records the answer in an offer, unless that is about another subscription.
-func (n *PushNotes) setLastPush(b *pushBox, m *wire.PushResult) {
+func (n *Memos) setLastPush(b *pushBox, m *wire.PushResult) {
 	var last LastPush
 	if !b.isOutOfStep {
 		last = LastPush{Outcome: m.GetOutcome(), Reason: cleanReason(m.GetReason()), At: m.GetAtMs()}
@@ -124,7 +124,7 @@ func (n *PushNotes) setLastPush(b *pushBox, m *wire.PushResult) {
 }
 
 // LastPush returns the answer to the last push that this browser was sent for the chat, or nil.
-func (n *PushNotes) LastPush() *demes.PushResultView {
+func (n *Memos) LastPush() *demes.PushResultView {
 	pusher := n.Pusher()
 	b := n.boxes[pusher]
 	if b == nil || b.isOutOfStep || n.wish.Subscription == nil {
@@ -134,7 +134,7 @@ func (n *PushNotes) LastPush() *demes.PushResultView {
 }
 
 // Tester returns the server that can send this browser a test now, or zero.
-func (n *PushNotes) Tester() demes.DeviceID {
+func (n *Memos) Tester() demes.DeviceID {
 	if n.wish.Subscription != nil && n.mailbox.IsRead() {
 		return n.Pusher()
 	}
@@ -142,4 +142,4 @@ func (n *PushNotes) Tester() demes.DeviceID {
 }
 
 // RequestTest asks the Tester for a push.
-func (n *PushNotes) RequestTest() { n.owesTest = true }
+func (n *Memos) RequestTest() { n.owesTest = true }

@@ -62,13 +62,13 @@ func (p *Pushes) startRing(d demes.DeviceID, s *subscriber, r ring) {
 		return
 	}
 	s.rung = r
-	card := Card{Chat: p.facts.ChatID().String(), CallBeganMs: r.BeganAt}
+	notification := Notification{Chat: p.facts.ChatID().String(), CallBeganMs: r.BeganAt}
 	isDecoy := s.IsLimited || p.isMuted(d) || s.blocks(p.facts.State().AccountOf(r.ID.Device))
 	if !isDecoy {
-		card.From, s.Call = r.ID.Device.String(), &r
+		notification.From, s.Call = r.ID.Device.String(), &r
 		p.schedule(s, 0)
 	}
-	p.due = append(p.due, Wake{To: d, Subscription: to, Card: card, IsDecoy: isDecoy})
+	p.due = append(p.due, Wake{To: d, Subscription: to, Notification: notification, IsDecoy: isDecoy})
 }
 
 // finishRing tells the caller that it rings, if the last push to the browser was accepted.

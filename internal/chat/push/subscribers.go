@@ -24,7 +24,7 @@ type subscriber struct {
 	LastingSince int64  `json:",omitempty"` // 0: the subscription is only for this chat
 	ReturnKey    []byte `json:",omitempty"`
 
-	PreviewKey []byte `json:",omitempty"` // encoded
+	ExcerptKey []byte `json:"PreviewKey,omitempty"` // encoded
 
 	Held        marks
 	Skipped     marks                   `json:",omitempty"` // up to where messages do not count, though it may lack them
@@ -49,7 +49,7 @@ type subscriber struct {
 	Last LastPush `json:",omitzero"`
 
 	underWay *delivery     // nil: no push is
-	updates  *rate.Limiter // of its card; nil until the first push
+	updates  *rate.Limiter // of its notification; nil until the first push
 	tests    *rate.Limiter // nil until the first
 	rung     ring          // the last call that it was told of
 }
@@ -76,7 +76,7 @@ func (s *subscriber) decode() *wire.Subscription {
 
 func (s *subscriber) blocks(account demes.AccountID) bool { return slices.Contains(s.Blocked, account) }
 
-// nextAt returns when the next push may start. None replaces the card of a call that rings.
+// nextAt returns when the next push may start. None replaces the notification of a call that rings.
 func (s *subscriber) nextAt() int64 {
 	at := max(s.DueAt, s.PausedUntil, s.RetryAt)
 	if s.Call != nil {
@@ -108,8 +108,8 @@ func (s *subscriber) countsAfter(author demes.DeviceID) uint64 {
 }
 
 // subscribe stores or deletes a device's subscription, and records what it holds.
-func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool) {
-	state, raw := p.facts.State(), note.GetSubscription()
+func (p *Pushes) subscribe(d demes.DeviceID, memo *wire.PushMemo, isBrowser bool) {
+	state, raw := p.facts.State(), memo.GetSubscription()
 	if len(raw) == 0 || len(raw) > maxSubscriptionBytes || !isBrowser {
 		p.unsubscribe(d)
 		return
@@ -122,27 +122,27 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 	}
 	before := *s
 	p.isDirty = true
-	s.IsLimited, s.AwaitsFirst = note.GetLimited(), note.GetAwaitsFirst()
+	s.IsLimited, s.AwaitsFirst = memo.GetLimited(), memo.GetAwaitsFirst()
 	s.Blocked, s.ReturnKey, s.LastingSince = nil, nil, 0
 	if s.IsLimited && !s.AwaitsFirst {
 		s.Skipped = maps.Clone(p.stored.Seen)
 	}
-	p.setPreviewKey(d, s, note.GetPreviewKey())
-	if note.GetLasting() {
+	p.setExcerptKey(d, s, memo.GetExcerptKey())
+	if memo.GetLasting() {
 		s.LastingSince = cmp.Or(before.LastingSince, p.facts.Now().Wall)
 	}
-	if len(note.GetReturnKey()) == len(demes.Hash{}) {
-		s.ReturnKey = note.GetReturnKey()
+	if len(memo.GetReturnKey()) == len(demes.Hash{}) {
+		s.ReturnKey = memo.GetReturnKey()
 	}
-	for _, blocked := range note.GetBlocked() {
+	for _, blocked := range memo.GetBlocked() {
 		if m := state.Members[wire.Device(blocked)]; m != nil && !s.blocks(m.Account) {
 			s.Blocked = append(s.Blocked, m.Account)
 		}
 	}
 	if s.LastingSince != before.LastingSince || !slices.Equal(s.ReturnKey, before.ReturnKey) || !slices.Equal(s.Blocked, before.Blocked) {
-		p.version++ // most notes only acknowledge a message
+		p.version++ // most memos only acknowledge a message
 	}
-	for _, mark := range note.GetHeld() {
+	for _, mark := range memo.GetHeld() {
 		if author := wire.Device(mark.GetDevice()); state.IsMember(author) {
 			if s.DueAt != 0 && mark.GetSeq() > s.Held[author] { // it is keeping up with a conversation
 				s.DueAt = max(s.DueAt, s.OwedAt+ackTimeout)
@@ -154,7 +154,7 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 
 func (p *Pushes) unsubscribe(d demes.DeviceID) {
 	if s := p.stored.Subscribers[d]; s != nil {
-		p.setPreviewKey(d, s, nil)
+		p.setExcerptKey(d, s, nil)
 		delete(p.stored.Subscribers, d)
 		p.version++
 		p.resultsVersion++
@@ -183,7 +183,7 @@ func (p *Pushes) Lasting() map[demes.DeviceID]Lasting {
 // SetElsewhere sets the function that returns what a device has given the server's other chats.
 func (p *Pushes) SetElsewhere(elsewhere func(demes.DeviceID) Lasting) { p.elsewhere = elsewhere }
 
-// inherit subscribes those browsers of a person that have posted no note here. The person has written in the chat, and so
+// inherit subscribes those browsers of a person that have posted no memo here. The person has written in the chat, and so
 // has accepted it.
 func (p *Pushes) inherit(account demes.AccountID) {
 	for d, m := range p.facts.State().Members {

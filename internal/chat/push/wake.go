@@ -9,18 +9,18 @@ import (
 type Wake struct {
 	To           demes.DeviceID
 	Subscription *wire.Subscription
-	Card         Card
+	Notification Notification
 	// IsDecoy means that nothing is sent, and the result takes as long as a push. A caller thus learns of no mute or block.
 	IsDecoy bool
 }
 
-// Card is the body of a push, as JSON (spec/server.md#cards).
-type Card struct {
+// Notification is the body of a push, as JSON (spec/server.md#notifications).
+type Notification struct {
 	Chat    string `json:"chat,omitempty"`
 	From    string `json:"from,omitempty"`  // the device of the author, caller or inviter
 	Count   int    `json:"count,omitempty"` // of the unread messages that the browser lacks
-	Seq     uint64 `json:"seq,omitempty"`   // with Preview: of its message
-	Preview []byte `json:"preview,omitempty"`
+	Seq     uint64 `json:"seq,omitempty"`   // with Excerpt: of its message
+	Excerpt []byte `json:"preview,omitempty"`
 	Step    Step   `json:"step,omitempty"`
 
 	CallBeganMs int64   `json:"call_began_ms,omitempty"` // Unix ms
@@ -39,7 +39,7 @@ type Correction struct {
 }
 
 // Rings reports whether the push is for a call that has not ended.
-func (c Card) Rings() bool { return c.CallBeganMs != 0 && c.CallEnd == "" }
+func (c Notification) Rings() bool { return c.CallBeganMs != 0 && c.CallEnd == "" }
 
 // Step says why a server wakes a browser. It is empty for a message or call.
 type Step string

@@ -93,7 +93,7 @@ func (c *Collector) add(reader demes.AccountID, e Early) bool {
 
 // Prune deletes the oldest early receipts while they are redundant.
 func (c *Collector) Prune() {
-	if !c.facts.IsDurable() || c.facts.Moving() {
+	if !c.facts.IsDurable() || c.facts.IsSwitchingLine() {
 		return
 	}
 	for _, one := range c.all {

@@ -97,8 +97,8 @@ func (r *Recovery) dropSideQuestion() {
 	}
 }
 
-// undoneByMove returns the changes that a move to a line would take back, as far as the way there is known.
-func (r *Recovery) undoneByMove(line uint64) ([]rollback.Change, error) {
+// undoneBySwitch returns the changes that a switch to a line would take back, as far as the way there is known.
+func (r *Recovery) undoneBySwitch(line uint64) ([]rollback.Change, error) {
 	if _, knowsPath := r.facts.Lines().Path(line); !knowsPath {
 		return nil, nil
 	}

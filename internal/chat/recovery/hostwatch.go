@@ -66,7 +66,7 @@ func (r *Recovery) watchHost() {
 	r.hostWatch.failing = hasOtherHost && r.elapsed(r.hostWatch.since, HostFailureTimeout)
 }
 
-// excuseStandstill begins a wait for keys anew when the log moves after a standstill: voters may have held it up, and
+// excuseStandstill begins a wait for keys anew when the log advances after a standstill: voters may have held it up, and
 // no host can supply keys meanwhile. It does so only once, or a host could withhold keys for ever by settling rarely.
 func (r *Recovery) excuseStandstill() {
 	w, movedAt := &r.hostWatch, r.facts.Log().LastCommitAt()

@@ -32,7 +32,7 @@ func (p Report) rank() Rank { return Rank{Followers: p.Followers, People: p.Peop
 // mailRoute is this device's knowledge of sides from letters, and its progress in joining one.
 type mailRoute struct {
 	reports map[demes.DeviceID]Report
-	tried   bool // a move has begun since the reports last changed
+	tried   bool // a switch has begun since the reports last changed
 }
 
 // ReadSide merges the lines and stands in a member's letter into the local ones, and returns the letter's report.
@@ -92,7 +92,7 @@ func (r *Recovery) writesFrom(d demes.DeviceID, line uint64) bool {
 }
 
 // waitsInLeftLine reports whether a member waits for this device as the host of a line that this device has left. Two
-// devices that move at the same time can swap lines, and the move deletes the Raft state of both.
+// devices that switch at the same time can swap lines, and the switch deletes the Raft state of both.
 func (r *Recovery) waitsInLeftLine(d demes.DeviceID) bool {
 	report := r.mail.reports[d]
 	if report.Line == r.facts.State().Head.Line || !r.writesFrom(d, report.Line) {
@@ -234,16 +234,16 @@ func (r *Recovery) approachMailedSide() *demes.ApartView {
 		return r.newStepView(demes.ApartAskInvite, to.devices...)
 	case !w.tried:
 		w.tried = true
-		r.StartMove(to.line, choice.permit)
+		r.StartSwitch(to.line, choice.permit)
 	}
 	return r.newStepView(demes.ApartMoving, to.devices...)
 }
 
-// sideChoice is the highest side that this device may move to without its user.
+// sideChoice is the highest side that this device may switch to without its user.
 type sideChoice struct {
 	side    *side // nil: there is none
 	permit  rollback.Permit
-	refused rollback.Proposal // without a side: the move to the highest one
+	refused rollback.Proposal // without a side: the switch to the highest one
 }
 
 // chooseMailedSide tries the sides above own, the highest first: one that needs the user must not hide a lower one that
@@ -251,7 +251,7 @@ type sideChoice struct {
 func (r *Recovery) chooseMailedSide(sides []*side, own Rank) (choice sideChoice, err error) {
 	highest := r.highestOf(sides, own)
 	for to := highest; to != nil; to = r.highestOf(sides, own) {
-		undone, err := r.undoneByMove(to.line)
+		undone, err := r.undoneBySwitch(to.line)
 		if err != nil {
 			return sideChoice{}, err
 		}
@@ -268,7 +268,7 @@ func (r *Recovery) chooseMailedSide(sides []*side, own Rank) (choice sideChoice,
 	return choice, nil
 }
 
-// proposalByMail describes the move to a side that letters tell of. own is the rank of this device's side.
+// proposalByMail describes the switch to a side that letters tell of. own is the rank of this device's side.
 func (r *Recovery) proposalByMail(to *side, own Rank, undone []rollback.Change) rollback.Proposal {
 	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: !to.isSafe(own), Undone: undone}
 	line, all := r.facts.State().Head.Line, r.facts.Lines()

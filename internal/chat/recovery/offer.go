@@ -86,7 +86,7 @@ func (r *Recovery) reviewOffer() {
 // isWaitingForVoters reports whether this device could continue the chat, and has neither a host nor another remedy.
 func (r *Recovery) isWaitingForVoters() bool {
 	_, isHosted := r.hosts.CurrentHost()
-	isRecovering := r.facts.Moving() || r.apart != nil || r.intent.since != 0
+	isRecovering := r.facts.IsSwitchingLine() || r.apart != nil || r.intent.since != 0
 	if isHosted || isRecovering || r.facts.IsKeeper() {
 		return false
 	}

@@ -1,11 +1,11 @@
 // Package recovery reunites the members of a chat after a partition, whatever its cause.
 //
-// The sides (partitions) of a chat are totally ordered by Rank, and a device that keeps seeing a higher side moves
+// The sides (partitions) of a chat are totally ordered by Rank, and a device that keeps seeing a higher side switches
 // there. Rank gives the direction; trust only decides whether the user is asked. If no side has a host, one device
 // continues the chat in a new line (log branch; spec/log.md#continuing).
 //
-// The caller runs Review in each turn, and again at ReviewAt. While Moving is true, it moves this device towards
-// Goal: NextLine names each step, AbortMove ends a move that is impossible, and FinishMove one that is done. It
+// The caller runs Review in each turn, and again at ReviewAt. While Facts.IsSwitchingLine is true, it switches this device towards
+// Goal: NextLine names each step, AbortSwitch ends a switch that is impossible, and FinishSwitch one that is done. It
 // sends the requests from DrainVisits to other devices, and passes their responses to HandleVisitResponse.
 package recovery
 
@@ -28,19 +28,19 @@ import (
 const (
 	// ReviewInterval is the shortest time between two reviews.
 	ReviewInterval = 500
-	// MoveDelay is how long a reason has to persist before this device leaves its line. An election takes less, and so
-	// does a move by the previous release.
-	MoveDelay = 3_000
+	// SwitchDelay is how long a reason has to persist before this device leaves its line. An election takes less, and so
+	// does a switch by the previous release.
+	SwitchDelay = 3_000
 	// PromptDelay is how long a side has to be visible before the user is asked about it.
 	PromptDelay = 10_000
-	// AttemptTimeout is how long each remedy is tried before the next: an election, a move, or a request that another
+	// AttemptTimeout is how long each remedy is tried before the next: an election, a switch, or a request that another
 	// device continue the chat.
 	AttemptTimeout = 20_000
 	// HostFailureTimeout is how long a host may leave this device without keys, or its events unsettled.
 	HostFailureTimeout = 30_000
 )
 
-// Recovery decides whether this device stays on its side (partition) of the chat, moves to another, or starts a
+// Recovery decides whether this device stays on its side (partition) of the chat, switches to another, or starts a
 // new one.
 type Recovery struct {
 	facts  *session.Facts
@@ -55,20 +55,20 @@ type Recovery struct {
 	keys       *keys.Keys
 	voting     *voting.Voting
 	gate       *rollback.Gate
-	reaches    func(line uint64) bool // whether the local log can be moved to a line
+	reaches    func(line uint64) bool // whether the local log can be brought to a line
 
-	goal          uint64              // the line to move to; valid while Moving
-	permit        rollback.Permit     // of that move
-	moveStartedAt int64               // Mono ms when the goal was chosen
-	triedLine     uint64              // the last keeper's line to which a move has begun
-	starting      *lines.Continuation // the line that this device is about to start, unknown to others yet; nil: none
-	noLog         []demes.DeviceID    // devices towards which a move has failed since this device last joined others
+	goal            uint64              // the line to switch to; valid during a switch
+	permit          rollback.Permit     // of that switch
+	switchStartedAt int64               // Mono ms when the goal was chosen
+	triedLine       uint64              // the last keeper's line to which a switch has begun
+	starting        *lines.Continuation // the line that this device is about to start, unknown to others yet; nil: none
+	noLog           []demes.DeviceID    // devices towards which a switch has failed since this device last joined others
 
 	route      route
 	higherSeen struct{ since, last int64 } // Mono ms: a period in which a higher side was visible, short gaps included
 	intent     continueIntent
 	hostWatch  hostWatch
-	cards      cards
+	adverts    adverts
 	mail       mailRoute
 	stall      stall
 
@@ -87,7 +87,7 @@ func New(
 	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, status *session.Status, out *session.Turn,
 	members *membership.Membership, own *outbox.Outbox, keys *keys.Keys, voting *voting.Voting, gate *rollback.Gate, reaches func(line uint64) bool,
 ) *Recovery {
-	return &Recovery{facts: facts, roster: roster, peers: peers, hosts: hosts, status: status, out: out, membership: members, outbox: own, keys: keys, voting: voting, gate: gate, reaches: reaches, cards: newCards()}
+	return &Recovery{facts: facts, roster: roster, peers: peers, hosts: hosts, status: status, out: out, membership: members, outbox: own, keys: keys, voting: voting, gate: gate, reaches: reaches, adverts: newAdverts()}
 }
 
 // Review detects a failed Raft leader or a partitioned chat, and starts the recovery. It may probe unreachable
@@ -95,11 +95,11 @@ func New(
 // see ReviewAt.
 func (r *Recovery) Review() {
 	r.reviewAt = 0
-	if r.facts.Moving() {
+	if r.facts.IsSwitchingLine() {
 		return
 	}
 	r.watchHost()
-	atEase := r.facts.FatalError() != nil || r.hasWorkingHost() && r.cards.isEmpty()
+	atEase := r.facts.FatalError() != nil || r.hasWorkingHost() && r.adverts.isEmpty()
 	if !atEase || len(r.facts.Lines().Known) > 0 && r.facts.FatalError() == nil { // in most turns there is nothing to review
 		if r.reviewedAt != 0 && !r.elapsed(r.reviewedAt, ReviewInterval) {
 			return
@@ -109,7 +109,7 @@ func (r *Recovery) Review() {
 	if atEase {
 		r.route, r.intent = route{}, continueIntent{}
 		r.isOverdue = false
-		r.cards.resetBackoff()
+		r.adverts.resetBackoff()
 		r.updateView(r.approachMailedSide(), nil)
 		return
 	}
@@ -180,7 +180,7 @@ func (r *Recovery) hostLostAt() int64 { return cmp.Or(r.hosts.Raft().LostAt(), r
 // during a switch.
 func (r *Recovery) Goal() uint64 { return r.goal }
 
-// Permit returns what the move to Goal may take back.
+// Permit returns what the switch to Goal may take back.
 func (r *Recovery) Permit() rollback.Permit { return r.permit }
 
 // ReviewAt returns the time at which Review must next be called, in monotonic ms, or 0 if there is no need.

@@ -51,14 +51,14 @@ func TestAbsentCouncilIsLeftBehindOnlyOnTheUsersWord(t *testing.T) {
 	}
 	d.Wait(recovery.AttemptTimeout)
 	r.Review()
-	if d.Moving() || len(r.CouldContinue()) != 1 {
-		t.Fatalf("moving: %v, offered: %v; want the device to stay and offer to go on", d.Moving(), r.CouldContinue())
+	if d.IsSwitchingLine() || len(r.CouldContinue()) != 1 {
+		t.Fatalf("moving: %v, offered: %v; want the device to stay and offer to go on", d.IsSwitchingLine(), r.CouldContinue())
 	}
 
 	if err := r.Continue([]demes.DeviceID{s.A[0].ID}); err != nil {
 		t.Fatal(err)
 	}
-	if next, _ := r.NextLine(0); !d.Moving() || next == nil || next.Base != s.State.Head || next.First != d.Self() {
+	if next, _ := r.NextLine(0); !d.IsSwitchingLine() || next == nil || next.Base != s.State.Head || next.First != d.Self() {
 		t.Errorf("got %+v, want a new line of this device from the settled head", next)
 	}
 }
@@ -85,7 +85,7 @@ func TestWatchdogGivesUpAHostThatSettlesNothing(t *testing.T) {
 	}
 	d.Wait(1)
 	r.Review()
-	if err := r.Continue([]demes.DeviceID{s.A[0].ID}); err != nil || !d.Moving() {
+	if err := r.Continue([]demes.DeviceID{s.A[0].ID}); err != nil || !d.IsSwitchingLine() {
 		t.Errorf("the user cannot continue without the host: %v", err)
 	}
 }
@@ -134,9 +134,9 @@ func TestDeviceWithoutAHostGoesToTheLineOfTheOthers(t *testing.T) {
 	}
 
 	r.Review()
-	d.Wait(recovery.MoveDelay)
+	d.Wait(recovery.SwitchDelay)
 	r.Review()
-	if !d.Moving() || r.Goal() != line {
-		t.Errorf("moving: %v, to line %d; want a move to line %d", d.Moving(), r.Goal(), line)
+	if !d.IsSwitchingLine() || r.Goal() != line {
+		t.Errorf("moving: %v, to line %d; want a move to line %d", d.IsSwitchingLine(), r.Goal(), line)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// route is this device's progress in joining a higher side (spec/log.md#the-way-back). The zero value means that
+// route is this device's progress in joining a higher side (spec/log.md#going-to-a-higher-side). The zero value means that
 // no higher side is visible.
 type route struct {
 	since        int64 // Mono ms since when some higher side has been visible
@@ -53,7 +53,7 @@ func (r *Recovery) approachSide(to *side, own Rank) *demes.ApartView {
 		*w = route{since: cmp.Or(w.since, r.facts.Now().Mono), seenAt: r.facts.Now().Mono, line: to.line}
 	}
 	w.host, w.contacts = to.host, r.contactsOf(to, !w.suspect && to.isSafe(own))
-	undone, err := r.undoneByMove(to.line)
+	undone, err := r.undoneBySwitch(to.line)
 	if err != nil {
 		r.status.Halt(err)
 		return nil
@@ -69,19 +69,19 @@ func (r *Recovery) approachSide(to *side, own Rank) *demes.ApartView {
 	}
 	bothSmall := own.Followers == 0 && to.known.Followers < 2
 	mayElect := bothSmall && r.hosts.Raft().LostAt() != 0 && !r.elapsed(r.hostLostAt(), session.HostConfirmTimeout)
-	needsMove := to.line != own.Line || to.forgives
+	needsSwitch := to.line != own.Line || to.forgives
 	byLog := r.facts.Checked() && slices.ContainsFunc(w.contacts, func(d demes.DeviceID) bool { return r.exchangesFrames(d) && !slices.Contains(r.noLog, d) })
 	// The step is to wait, to ask the user, to switch to that side's log, or to request readmission.
 	switch {
-	case !r.elapsed(w.since, MoveDelay) || mayElect:
+	case !r.elapsed(w.since, SwitchDelay) || mayElect:
 		return nil
 	case w.needsConsent && (r.isLeaving() || !r.elapsed(w.seenAt, PromptDelay)): // more of its devices may become visible
 		return nil
 	case w.needsConsent:
 		w.reentry = nil
 		return r.askAboutSide(p)
-	case byLog && needsMove && r.reaches(to.line):
-		r.StartMove(to.line, permit)
+	case byLog && needsSwitch && r.reaches(to.line):
+		r.StartSwitch(to.line, permit)
 	case r.isLeaving():
 		return nil
 	case r.facts.IsKeeper(): // a keeper has no keys, and cannot be readmitted by itself
@@ -108,7 +108,7 @@ func (r *Recovery) mayGetLog(to *side) bool {
 	_, known := r.facts.Lines().Path(to.line)
 	// Some member there must still regard this device as a member. Members that failed to supply the log do not count.
 	knows := func(d demes.DeviceID) bool {
-		heard := r.cards.received[d]
+		heard := r.adverts.received[d]
 		mutualMembers := r.facts.State().IsMember(d) && (heard == nil || heard.GetKnows())
 		return mutualMembers && !slices.Contains(r.noLog, d)
 	}
@@ -126,10 +126,10 @@ func (r *Recovery) isNewSideInSight() bool {
 // request's progress for the UI, or nil if the request cannot be built.
 func (r *Recovery) requestReentry() *demes.ApartView {
 	w := &r.route
-	out := slices.ContainsFunc(w.contacts, func(d demes.DeviceID) bool { return r.cards.received[d] != nil && r.cards.received[d].GetOut() })
+	out := slices.ContainsFunc(w.contacts, func(d demes.DeviceID) bool { return r.adverts.received[d] != nil && r.adverts.received[d].GetOut() })
 	if (w.reentry == nil || w.reentry.ask.GetReturns() != out) && !r.facts.Config().Planted.Has(planted.Homebound) {
 		w.reentry = r.newReentry(out)
-		r.cards.resetBackoff()
+		r.adverts.resetBackoff()
 	}
 	if w.reentry == nil {
 		return nil
@@ -231,15 +231,15 @@ func (r *Recovery) inviteAdvice(own Rank) *demes.ApartView {
 	// An invite is needed when the losing partition does not recognize this device, and so will not join it unaided.
 	// The user should invite that partition's members, or ask them for an invite if they have removed this device.
 	var deaf []demes.DeviceID
-	for _, d := range demes.SortedDevices(r.cards.received) {
-		heard := r.cards.received[d]
+	for _, d := range demes.SortedDevices(r.adverts.received) {
+		heard := r.adverts.received[d]
 		ignoresThisDevice := !heard.GetHeeds() && !r.roster.IsOut(d)
 		switch {
 		case !ignoresThisDevice || heard.rank().Compare(own) >= 0 || !r.elapsed(heard.since, AttemptTimeout):
 		case !heard.GetOut() && r.shouldInvite():
 			deaf = append(deaf, d)
 		case !heard.GetOut():
-		case own.Followers < 2: // nobody will move to a device that they have removed
+		case own.Followers < 2: // nobody will switch to a device that they have removed
 			return r.newStepView(demes.ApartAskInvite, d)
 		}
 	}
@@ -262,7 +262,7 @@ func (r *Recovery) newStepView(step demes.ApartStep, devices ...demes.DeviceID) 
 	view := &demes.ApartView{Step: step}
 	for _, d := range devices {
 		peer := *r.roster.PeerView(d)
-		if heard := r.cards.received[d]; !r.facts.State().IsMember(d) && heard != nil && wire.ValidName(heard.GetName()) {
+		if heard := r.adverts.received[d]; !r.facts.State().IsMember(d) && heard != nil && wire.ValidName(heard.GetName()) {
 			peer.Name = heard.GetName()
 		}
 		view.People = append(view.People, peer)

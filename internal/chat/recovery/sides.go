@@ -44,9 +44,9 @@ type side struct {
 
 // hostClaims returns the host (Raft leader) that each other device claims to follow, sorted by device.
 func (r *Recovery) hostClaims() (out []hostClaim) {
-	// A claim comes from the device's heartbeats, or else from the card that describes its partition.
+	// A claim comes from the device's heartbeats, or else from the advert that describes its partition.
 	all := map[demes.DeviceID]hostClaim{}
-	for d, heard := range r.cards.received {
+	for d, heard := range r.adverts.received {
 		if heard.GetFollowers() > 0 && !r.exchangesFrames(d) {
 			all[d] = hostClaim{d, wire.Device(heard.GetHost()), heard.GetHead().GetLine(), heard.GetTerm()}
 		}
@@ -67,7 +67,7 @@ func (r *Recovery) hostClaims() (out []hostClaim) {
 // exchangesFrames reports whether member d is connected, has completed the handshake, and also regards this device
 // as a member.
 func (r *Recovery) exchangesFrames(d demes.DeviceID) bool {
-	heard := r.cards.received[d]
+	heard := r.adverts.received[d]
 	connected := r.facts.State().IsMember(d) && r.peers.IsConnected(d) && r.peers.All()[d].Answered()
 	return connected && (heard == nil || heard.GetKnows())
 }
@@ -148,7 +148,7 @@ func (r *Recovery) sides() (out []*side) {
 			all[w.line] = s
 		}
 		s.devices = append(s.devices, w.device)
-		if heard := r.cards.received[w.device]; heard != nil && heard.rank().Line == w.line && heard.rank().Compare(s.claimed) > 0 {
+		if heard := r.adverts.received[w.device]; heard != nil && heard.rank().Line == w.line && heard.rank().Compare(s.claimed) > 0 {
 			s.claimed = heard.rank()
 		}
 	}
@@ -179,8 +179,8 @@ func (r *Recovery) highestOf(sides []*side, ownSize Rank) (best *side) {
 			continue
 		}
 		if s.line == ownSize.Line {
-			worthMoving := ownSize.Followers <= 0 && (s.forgives || slices.ContainsFunc(s.devices, r.isAhead))
-			if !worthMoving {
+			worthSwitching := ownSize.Followers <= 0 && (s.forgives || slices.ContainsFunc(s.devices, r.isAhead))
+			if !worthSwitching {
 				continue
 			}
 		}
@@ -201,11 +201,11 @@ func (s *side) isPreferred(other *side, ownSize Rank) bool {
 	return s.claimed.Compare(other.claimed) > 0
 }
 
-// isAhead reports whether device d has moved on without this device: d has a longer committed log, or does not
+// isAhead reports whether device d has gone on without this device: d has a longer committed log, or does not
 // list this device as a member.
 func (r *Recovery) isAhead(d demes.DeviceID) bool {
 	// Either case shows that this device is cut off from more than just the Raft leader.
-	heard := r.cards.received[d]
+	heard := r.adverts.received[d]
 	if r.peers.SettledBy(d) > r.facts.State().Head.Index {
 		return true
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Visit is a request for a short connection to exchange cards (partition summaries) with a device that may be on
+// Visit is a request for a short connection to exchange adverts (partition summaries) with a device that may be on
 // another side.
 type Visit struct {
 	To        demes.DeviceID
@@ -22,10 +22,10 @@ type Visit struct {
 // Reached records that a connection to member d has succeeded. If d then sends no frames, it is probed to find out
 // whether it is in another partition of the chat.
 func (r *Recovery) Reached(d demes.DeviceID) {
-	if _, noted := r.cards.reached[d]; !noted && r.facts.State().IsMember(d) && d != r.facts.Self() {
-		r.cards.reached[d] = r.facts.Now().Mono
-		if r.cards.received[d] == nil {
-			delete(r.cards.visited, d)
+	if _, noted := r.adverts.reached[d]; !noted && r.facts.State().IsMember(d) && d != r.facts.Self() {
+		r.adverts.reached[d] = r.facts.Now().Mono
+		if r.adverts.received[d] == nil {
+			delete(r.adverts.visited, d)
 		}
 	}
 }
@@ -33,17 +33,17 @@ func (r *Recovery) Reached(d demes.DeviceID) {
 // Introduce schedules a probe of unknown device d, to learn whether d is in another partition of this chat. It is
 // called when the user opens an invite link from d.
 func (r *Recovery) Introduce(d demes.DeviceID, addresses []string) {
-	if len(r.cards.introduced) >= maxVisitsPerTurn {
-		clear(r.cards.introduced)
+	if len(r.adverts.introduced) >= maxVisitsPerTurn {
+		clear(r.adverts.introduced)
 	}
-	r.cards.introduced[d] = addresses
-	r.cards.resetBackoff()
+	r.adverts.introduced[d] = addresses
+	r.adverts.resetBackoff()
 }
 
 // DrainVisits returns and clears the queued visits (probes that ask a device which network partition it is in).
 // The caller sends them, and passes each response to HandleVisitResponse.
 func (r *Recovery) DrainVisits() (due []Visit) {
-	due, r.cards.due = r.cards.due, nil
+	due, r.adverts.due = r.adverts.due, nil
 	return due
 }
 
@@ -64,9 +64,9 @@ func (r *Recovery) isConnectedInLine(d demes.DeviceID) bool {
 	return r.exchangesFrames(d) && r.peers.SameLine(d)
 }
 
-// isUnlinkedOnSameSide reports whether d is an unconnected member of a very large chat, and its card names this
+// isUnlinkedOnSameSide reports whether d is an unconnected member of a very large chat, and its advert names this
 // device's line and working host. Such members need no link, so no frames will confirm that they are on one side.
-func (r *Recovery) isUnlinkedOnSameSide(d demes.DeviceID, theirs *card) bool {
+func (r *Recovery) isUnlinkedOnSameSide(d demes.DeviceID, theirs *advert) bool {
 	state := r.facts.State()
 	if len(state.Members) <= fanout.Threshold || r.peers.IsConnected(d) || !r.hasWorkingHost() {
 		return false
@@ -78,26 +78,26 @@ func (r *Recovery) isUnlinkedOnSameSide(d demes.DeviceID, theirs *card) bool {
 }
 
 // wantsDepartureOf reports whether to ask a removed device for the commit that removes it. That is the last resort: a
-// higher side may have the commit too, and once it has settled here, moving there would need the user's consent.
+// higher side may have the commit too, and once it has settled here, switching there would need the user's consent.
 func (r *Recovery) wantsDepartureOf(d demes.DeviceID) bool {
-	at, isReached := r.cards.reached[d]
+	at, isReached := r.adverts.reached[d]
 	lacksCommit := isReached && r.membership.IsRemovalOutstanding(d)
-	return lacksCommit && r.route.since == 0 && r.elapsed(at, 2*MoveDelay)
+	return lacksCommit && r.route.since == 0 && r.elapsed(at, 2*SwitchDelay)
 }
 
 // toVisit returns the devices to probe because they may be in another partition of the chat, sorted.
 func (r *Recovery) toVisit() []demes.DeviceID {
 	set := map[demes.DeviceID]bool{}
-	for d, at := range r.cards.reached {
+	for d, at := range r.adverts.reached {
 		set[d] = r.elapsed(at, session.RequestTimeout) // most connect meanwhile
 	}
-	for d := range r.cards.received {
+	for d := range r.adverts.received {
 		set[d] = r.facts.State().IsMember(d) // a stranger visits this device, and may not be reachable itself
 	}
 	for _, d := range r.roster.Devices() {
 		set[d] = set[d] || r.isFromAbandonedLine(d) || r.exchangesFrames(d)
 	}
-	for d := range r.cards.introduced {
+	for d := range r.adverts.introduced {
 		set[d] = true
 	}
 	maps.DeleteFunc(set, func(d demes.DeviceID, visit bool) bool {
@@ -119,14 +119,14 @@ func (r *Recovery) toVisit() []demes.DeviceID {
 // The interval between probes grows over time. It is reset when ownSize, the size of this device's partition,
 // changes.
 func (r *Recovery) planVisits(ownSize Rank) {
-	c := &r.cards
+	c := &r.adverts
 	for d, theirs := range c.received {
 		if r.isUnlinkedOnSameSide(d, theirs) {
 			delete(c.received, d)
 			delete(c.reached, d)
 		}
 	}
-	maps.DeleteFunc(c.received, func(d demes.DeviceID, heard *card) bool {
+	maps.DeleteFunc(c.received, func(d demes.DeviceID, heard *advert) bool {
 		return r.isConnectedInLine(d) || r.elapsed(heard.at, maxVisitInterval+AttemptTimeout)
 	})
 	maps.DeleteFunc(c.reached, func(d demes.DeviceID, at int64) bool { return r.isConnectedInLine(d) || r.elapsed(at, AttemptTimeout) })
@@ -136,13 +136,13 @@ func (r *Recovery) planVisits(ownSize Rank) {
 		c.resetBackoff()
 	}
 	c.rank = ownSize
-	if !r.exchangesCards() || len(devices) == 0 {
+	if !r.exchangesAdverts() || len(devices) == 0 {
 		return
 	}
 	c.since, c.due = cmp.Or(c.since, r.facts.Now().Mono), nil
 	slices.SortStableFunc(devices, func(a, b demes.DeviceID) int { return cmp.Compare(c.visited[a], c.visited[b]) })
 	for _, d := range devices {
-		pause := min(max((r.facts.Now().Mono-c.since)/8, MoveDelay), maxSilentVisitInterval)
+		pause := min(max((r.facts.Now().Mono-c.since)/8, SwitchDelay), maxSilentVisitInterval)
 		_, near := c.reached[d]
 		responds := near || c.received[d] != nil
 		if responds && (r.route.since != 0 || !r.peers.EitherSleeps(d)) {
@@ -165,12 +165,12 @@ func (r *Recovery) planVisits(ownSize Rank) {
 // this device wants d to readmit it.
 func (r *Recovery) newVisit(d demes.DeviceID) Visit {
 	trusted := !r.membership.IsRemovalOutstanding(d)
-	v := Visit{To: d, Addresses: r.roster.LastAddresses(d), Ask: &wire.JoinAsk{Card: r.cardFor(d, trusted)}}
+	v := Visit{To: d, Addresses: r.roster.LastAddresses(d), Ask: &wire.JoinAsk{Advert: r.advertFor(d, trusted)}}
 	if m := r.facts.State().Members[d]; m != nil {
 		v.Addresses = m.Addresses
-	} else if heard := r.cards.received[d]; heard != nil && len(heard.GetAddresses()) > 0 {
+	} else if heard := r.adverts.received[d]; heard != nil && len(heard.GetAddresses()) > 0 {
 		v.Addresses = heard.GetAddresses()
-	} else if told, is := r.cards.introduced[d]; is {
+	} else if told, is := r.adverts.introduced[d]; is {
 		v.Addresses = told
 	}
 	if e := r.route.reentry; e != nil && slices.Contains(r.route.contacts, d) {

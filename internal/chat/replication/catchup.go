@@ -139,7 +139,7 @@ func (u *catchUp) applyFrom(from demes.DeviceID, m *wire.Settled) error {
 // isTrustedSource reports whether committed entries from member d may be applied without proof, although d is not
 // the Raft leader.
 func (u *catchUp) isTrustedSource(d demes.DeviceID) bool {
-	if u.facts.Moving() || !u.peers.SameLine(d) || !u.facts.State().IsMember(d) {
+	if u.facts.IsSwitchingLine() || !u.peers.SameLine(d) || !u.facts.State().IsMember(d) {
 		return false
 	}
 	h := u.peers.All()[d].Hosting()
@@ -219,7 +219,7 @@ func (u *catchUp) RequestMore() {
 	if u.requestAt <= u.facts.Now().Mono {
 		u.requestAt = u.facts.Now().Mono + u.retryDelay()
 	}
-	if host, known := u.hosts.CurrentHost(); known && host != u.facts.Self() && !u.facts.Moving() {
+	if host, known := u.hosts.CurrentHost(); known && host != u.facts.Self() && !u.facts.IsSwitchingLine() {
 		if !u.requestHost(host) {
 			return
 		}
@@ -235,7 +235,7 @@ func (u *catchUp) RequestMore() {
 // Raft leader, the delay grows for devices in low-power sleep.
 func (u *catchUp) retryDelay() int64 {
 	wait, lostAt := int64(session.RequestTimeout), u.hosts.Raft().LostAt()
-	if lostAt == 0 || u.facts.Moving() {
+	if lostAt == 0 || u.facts.IsSwitchingLine() {
 		return wait
 	}
 	// Without a leader, the entries may be unverifiable for days.

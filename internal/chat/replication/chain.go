@@ -83,7 +83,7 @@ func (u *catchUp) trustedHeads() (out []demes.Head) {
 
 // forkAhead returns the head where the line begins to which this device moves, or the zero value.
 func (u *catchUp) forkAhead() demes.Head {
-	if next, ok := u.recovery.NextLine(u.facts.State().Head.Line); u.facts.Moving() && ok && next != nil {
+	if next, ok := u.recovery.NextLine(u.facts.State().Head.Line); u.facts.IsSwitchingLine() && ok && next != nil {
 		return next.Base
 	}
 	return demes.Head{}

@@ -10,7 +10,7 @@ import (
 )
 
 // All who have settled a device's leave or removal may be lost, so that the others list it for ever. The device
-// therefore hands those events to a member that visits it (spec/log.md#cards).
+// therefore hands those events to a member that visits it (spec/log.md#adverts).
 
 // Departure returns the events that have taken this device out of the chat, after all that they build on. theirs is the
 // head of the member that lacks them. It searches only the pending events and the last PushThreshold entries, and no

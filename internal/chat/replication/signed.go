@@ -112,7 +112,7 @@ func (u *catchUp) applyProven(from demes.DeviceID, entries []*wire.SettledEntry,
 		if !isProven {
 			return errUnproven
 		}
-		u.proofs.Place(*evidence, s)
+		u.proofs.ApplySignedID(*evidence, s)
 		u.audit.MarkUnconfirmed() // a liar among the signers may have signed another order too
 		return nil
 	})

@@ -14,7 +14,7 @@ import (
 // maxCredential bounds the name and the password for a server's call relay, in bytes.
 const maxCredential = 256
 
-// callRelay is a server's offer to relay this device's calls (spec/server.md#calls). The zero value is none.
+// callRelay is a server's offer to relay this device's calls (spec/server.md#the-relay-for-calls). The zero value is none.
 type callRelay struct {
 	Port     int  `json:",omitempty"`
 	IsClosed bool `json:",omitempty"` // the server could not open the port

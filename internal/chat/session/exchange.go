@@ -48,7 +48,7 @@ func (ps *Peers) SendHave(to demes.DeviceID, answer bool) {
 	ps.Send(to, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{
 		Head: wire.PutHead(ps.facts.state.Head), Marks: wire.PutMarks(ps.facts.pending.Marks()), Answer: answer, Remembered: seq,
 		RememberedHash: hash[:], RememberedHead: wire.PutHead(ps.Peer(to).newest), Lines: ps.facts.lines.Digest(),
-		Seatless: ps.facts.IsNonVoting(), Version: ps.facts.OwnVersion(), Removals: ps.roster.RemovalNotesFor(p), Power: ps.power.own, Unseen: ps.reads.UnseenOf(ps.facts.self),
+		Seatless: ps.facts.IsNonVoting(), Version: ps.facts.OwnVersion(), Removals: ps.roster.RemovalProofsFor(p), Power: ps.power.own, Unseen: ps.reads.UnseenOf(ps.facts.self),
 	}}})
 }
 
@@ -83,7 +83,7 @@ func (ps *Peers) SendEvents(to demes.DeviceID, events []*demes.Event) {
 // Behind reports whether this device must catch up on the chat's log by fetching entries from peers.
 func (ps *Peers) Behind() bool {
 	// It is switching to another fork of the log, or fetching the entries that a Raft snapshot covers.
-	if ps.facts.moving || ps.facts.raft.snapshot != nil {
+	if ps.facts.isSwitchingLine || ps.facts.raft.snapshot != nil {
 		return true
 	}
 	// Otherwise it is behind if it lags a connected peer by too many entries.
@@ -103,7 +103,7 @@ func (ps *Peers) FurtherThan(index uint64) bool {
 // LagLimit returns how many log entries device d may fall behind before it must fetch them from a peer instead of
 // waiting for Raft replication. For a non-voter the limit is 0.
 func (ps *Peers) LagLimit(d demes.DeviceID) uint64 {
-	if ps.facts.moving || !slices.Contains(ps.facts.state.Council, d) {
+	if ps.facts.isSwitchingLine || !slices.Contains(ps.facts.state.Council, d) {
 		return 0
 	}
 	// After StallTimeout without a commit, this device stops waiting: the leader may wrongly believe that it is up to

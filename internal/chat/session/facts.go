@@ -28,14 +28,14 @@ type Facts struct {
 	raft    Raft        // components access it through Hosts
 	revoked revoked     // components access it through Roster
 
-	phase      demes.Phase
-	mode       demes.Mode
-	fatalError *demes.ProblemView // why the chat has stopped on this device; nil while it runs
-	moving     bool               // switching to another line; the log does not yet end at the branch point
-	checked    bool               // the local data is confirmed not to be an old copy, so this device may sign and vote
-	dismissed  bool               // this device is leaving, and a member has confirmed that it is out
-	expelled   bool               // with dismissed: it was removed instead
-	mail       Mail
+	phase           demes.Phase
+	mode            demes.Mode
+	fatalError      *demes.ProblemView // why the chat has stopped on this device; nil while it runs
+	isSwitchingLine bool               // switching to another line; the log does not yet end at the branch point
+	checked         bool               // the local data is confirmed not to be an old copy, so this device may sign and vote
+	dismissed       bool               // this device is leaving, and a member has confirmed that it is out
+	expelled        bool               // with dismissed: it was removed instead
+	mail            Mail
 }
 
 // Mail is the status of the mailbox (store-and-forward queue at Nostr relays) that other components need.
@@ -91,9 +91,9 @@ func (fs *Facts) Lines() *lines.Lines { return &fs.lines }
 // Found returns the chat's founding (first) event.
 func (fs *Facts) Found() *wire.Event { return fs.found }
 
-// Moving reports whether this device is in the middle of switching to another fork of the chat's log. Members fork
+// IsSwitchingLine reports whether this device is in the middle of switching to another fork of the chat's log. Members fork
 // the log when their Raft group has lost its quorum.
-func (fs *Facts) Moving() bool { return fs.moving }
+func (fs *Facts) IsSwitchingLine() bool { return fs.isSwitchingLine }
 
 // Phase returns the chat's lifecycle phase on this device: lobby (not yet started), live, left or removed.
 func (fs *Facts) Phase() demes.Phase { return fs.phase }

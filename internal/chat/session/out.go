@@ -61,29 +61,29 @@ func (ro *Roster) hasPendingLeave(d demes.DeviceID) bool {
 }
 
 // LastBeforeRemoval returns the sequence number of the last event that d's remover held. isKnown is false unless this
-// device has the note of that removal.
+// device has the proof of that removal.
 func (ro *Roster) LastBeforeRemoval(d demes.DeviceID) (seq uint64, isKnown bool) {
-	return ro.lastSeqIn(ro.RemovalOf(ro.facts.state.Members[d]).GetNote(), d)
+	return ro.lastSeqIn(ro.RemovalOf(ro.facts.state.Members[d]).GetProof(), d)
 }
 
-// lastSeqIn returns the last event that a note allows d. isKnown is false if the note is nil, or about another device.
-func (ro *Roster) lastSeqIn(note *wire.RemovalNote, d demes.DeviceID) (seq uint64, isKnown bool) {
-	if note == nil || ro.facts.config.Planted.Has(planted.Unheeding) {
+// lastSeqIn returns the last event that a proof allows d. isKnown is false if the proof is nil, or about another device.
+func (ro *Roster) lastSeqIn(proof *wire.RemovalProof, d demes.DeviceID) (seq uint64, isKnown bool) {
+	if proof == nil || ro.facts.config.Planted.Has(planted.Unheeding) {
 		return 0, false
 	}
-	body, err := wire.ReadRemoval(note, ro.facts.chatID)
+	body, err := wire.ReadRemoval(proof, ro.facts.chatID)
 	return body.GetLastSeq(), err == nil && wire.Device(body.GetDevice()) == d
 }
 
-// FollowsRemoval reports whether a pending event comes after its author's removal, by the note or by the provisional
-// order of the commit. A commit can wait behind another for days, and the note does not.
+// FollowsRemoval reports whether a pending event comes after its author's removal, by the proof or by the provisional
+// order of the commit. A commit can wait behind another for days, and the proof does not.
 func (ro *Roster) FollowsRemoval(e *demes.Event) bool {
 	author := e.ID.Device
-	excludes := func(note *wire.RemovalNote) bool {
-		last, isKnown := ro.lastSeqIn(note, author)
+	excludes := func(proof *wire.RemovalProof) bool {
+		last, isKnown := ro.lastSeqIn(proof, author)
 		return isKnown && e.ID.Seq > last
 	}
-	if excludes(ro.RemovalOf(ro.facts.state.Members[author]).GetNote()) {
+	if excludes(ro.RemovalOf(ro.facts.state.Members[author]).GetProof()) {
 		return true
 	}
 	removal := ro.PendingRemovalOf(author)
@@ -92,7 +92,7 @@ func (ro *Roster) FollowsRemoval(e *demes.Event) bool {
 	}
 	commit := &wire.Commit{}
 	_ = wire.UnmarshalChanges(removal.Payload, commit) // PendingRemovalOf has read it
-	return removal.Before(e) || slices.ContainsFunc(commit.GetNotes(), excludes)
+	return removal.Before(e) || slices.ContainsFunc(commit.GetRemovalProofs(), excludes)
 }
 
 // MayOrder reports whether a leader may give a pending event its place. One that the remover of its author did not hold

@@ -113,7 +113,7 @@ func (ro *Roster) removalsIn(e *demes.Event, alsoLater bool) (out []*wire.Remova
 		}
 		// A device that joined after e was written is covered only if e includes signed removal notices.
 		joinedLater := m.SinceEpoch > commit.GetEpoch()
-		coversLater := alsoLater && len(commit.GetNotes()) > 0
+		coversLater := alsoLater && len(commit.GetRemovalProofs()) > 0
 		if joinedLater && !coversLater {
 			continue
 		}
@@ -156,15 +156,15 @@ func (ro *Roster) SeenBy(e *demes.Event) uint64 {
 	return min(e.Seen.Index, ro.facts.lines.SharedUpTo(e.Seen.Line, ro.facts.state.Head.Line))
 }
 
-// RemovalNotesFor returns signed notices of the most recent member removals, to be sent to peer p. It omits
+// RemovalProofsFor returns signed notices of the most recent member removals, to be sent to peer p. It omits
 // removals that p will learn of from its own log.
-func (ro *Roster) RemovalNotesFor(p *Peer) (out []*wire.RemovalNote) {
+func (ro *Roster) RemovalProofsFor(p *Peer) (out []*wire.RemovalProof) {
 	for _, r := range slices.Backward(ro.excluded.GetRemovals()) {
 		m := ro.facts.state.Members[wire.Device(r.GetDevice())]
 		undone := m != nil && !m.Leaving && m.SinceIndex == r.GetSinceIndex()
 		mayLack := undone || p.line != ro.facts.state.Head.Line
-		if r.GetNote() != nil && len(out) < wire.MaxNotes && mayLack {
-			out = append(out, r.GetNote())
+		if r.GetProof() != nil && len(out) < wire.MaxRemovalProofs && mayLack {
+			out = append(out, r.GetProof())
 		}
 	}
 	return out

@@ -44,20 +44,20 @@ func TestRevokedDeviceIsSentNoFrame(t *testing.T) {
 func TestPartsForgetAPeerThatIsOutAndOffline(t *testing.T) {
 	s := sessiontest.Chat(t, 3)
 	d, stays, goes := sessiontest.As(s, s.A[0]), s.A[1], s.A[2]
-	notes := session.NewPerPeer[string](d.Peers)
-	*notes.Of(stays.ID), *notes.Of(goes.ID) = "stays", "goes"
+	proofs := session.NewPerPeer[string](d.Peers)
+	*proofs.Of(stays.ID), *proofs.Of(goes.ID) = "stays", "goes"
 	d.Connect(goes)
 	s.Commits(s.A[0], "", ledgertest.Remove(goes))
 	d.CatchUp()
 
 	d.Owner.ForgetGone()
-	if notes.Get(goes.ID) != "goes" {
+	if proofs.Get(goes.ID) != "goes" {
 		t.Error("a removed device was forgotten while it is connected")
 	}
 	d.Owner.Disconnect(goes.ID)
 	d.Owner.ForgetGone()
-	if notes.Get(goes.ID) != "" || notes.Get(stays.ID) != "stays" {
-		t.Errorf("got %q and %q, want only the note about the member", notes.Get(goes.ID), notes.Get(stays.ID))
+	if proofs.Get(goes.ID) != "" || proofs.Get(stays.ID) != "stays" {
+		t.Errorf("got %q and %q, want only the note about the member", proofs.Get(goes.ID), proofs.Get(stays.ID))
 	}
 }
 

@@ -30,8 +30,8 @@ func (s *Status) MarkChecked() { s.facts.checked = true }
 // to read.
 func (s *Status) SetMail(m Mail) { s.facts.mail = m }
 
-// SetMoving sets whether this device is in the middle of switching to another fork of the chat's log.
-func (s *Status) SetMoving(moving bool) { s.facts.moving = moving }
+// SetSwitchingLine sets whether this device is in the middle of switching to another fork of the chat's log.
+func (s *Status) SetSwitchingLine(isSwitchingLine bool) { s.facts.isSwitchingLine = isSwitchingLine }
 
 // expelledValue is stored under ValueDismissed if the device was removed, and did not leave.
 var expelledValue = []byte{2}
@@ -51,7 +51,7 @@ func (s *Status) Dismiss() {
 
 // Halt stops the chat on this device because its data is inconsistent, as described by err, and notifies the UI.
 func (s *Status) Halt(err error) {
-	s.facts.moving = false
+	s.facts.isSwitchingLine = false
 	s.facts.fatalError = demes.ProblemOf(demes.CodeInternal, "This chat cannot continue on this device",
 		demes.Wordsf("Its data does not match what the other members agreed on (%s). Leave the chat and ask a member for a new invite.", err.Error())).View()
 	s.out.Notify(Notice{Kind: NoticeMembers})

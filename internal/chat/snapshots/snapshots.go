@@ -1,7 +1,7 @@
 // Package snapshots persists the settled state of a chat, and rebuilds earlier states from the log.
 //
 // The newest snapshot shortens the replay after a restart. The snapshots at the start of each line (log branch),
-// and the waypoints (periodic snapshots) in between, let a device roll its log back (spec/log.md#moving).
+// and the waypoints (periodic snapshots) in between, let a device roll its log back (spec/log.md#switching-lines).
 package snapshots
 
 import (

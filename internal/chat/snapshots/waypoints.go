@@ -27,8 +27,8 @@ type waypoint struct {
 }
 
 // waypointNames returns the storage keys of a periodic snapshot's state and ratchet tree.
-func waypointNames(place int) (state, tree storekey.Chat) {
-	return waypointStates.With(strconv.Itoa(place)), waypointTrees.With(strconv.Itoa(place))
+func waypointNames(level int) (state, tree storekey.Chat) {
+	return waypointStates.With(strconv.Itoa(level)), waypointTrees.With(strconv.Itoa(level))
 }
 
 // saveWaypointIfDue persists the current state as a waypoint (periodic snapshot), once per WaypointInterval
@@ -39,27 +39,27 @@ func (n *Snapshots) saveWaypointIfDue(encoded []byte) {
 	if number == 0 || state.FirstRelease() {
 		return
 	}
-	place := bits.TrailingZeros64(number)
-	if old := n.waypoints[place].head; old.Index/WaypointInterval == number && old.Index <= state.Head.Index && old.Line == state.Head.Line {
+	level := bits.TrailingZeros64(number)
+	if old := n.waypoints[level].head; old.Index/WaypointInterval == number && old.Index <= state.Head.Index && old.Line == state.Head.Line {
 		return
 	}
 	if n.waypoints == nil {
 		n.waypoints = map[int]waypoint{}
 	}
-	n.waypoints[place] = waypoint{lineStart{encoded, state.Group.Tree()}, state.Head, state.Slot}
-	stateName, treeName := waypointNames(place)
+	n.waypoints[level] = waypoint{lineStart{encoded, state.Group.Tree()}, state.Head, state.Slot}
+	stateName, treeName := waypointNames(level)
 	n.out.Put(stateName, encoded)
-	n.out.Put(treeName, n.waypoints[place].tree)
+	n.out.Put(treeName, n.waypoints[level].tree)
 }
 
 // readWaypoints loads the waypoints (periodic snapshots), and skips malformed ones.
 func (n *Snapshots) readWaypoints(values journal.Values) {
 	n.waypoints = map[int]waypoint{}
-	for place := range bits.Len64(n.facts.State().Head.Index / WaypointInterval) {
-		stateName, treeName := waypointNames(place)
+	for level := range bits.Len64(n.facts.State().Head.Index / WaypointInterval) {
+		stateName, treeName := waypointNames(level)
 		if state := (&wire.State{}); len(values[stateName]) > 0 && wire.Unmarshal(values[stateName], state) == nil {
 			head := demes.Head{Line: state.GetLine(), Index: state.GetIndex(), Hash: wire.HashOf(state.GetHash())}
-			n.waypoints[place] = waypoint{lineStart{values[stateName], values[treeName]}, head, state.GetSlot()}
+			n.waypoints[level] = waypoint{lineStart{values[stateName], values[treeName]}, head, state.GetSlot()}
 		}
 	}
 }
@@ -72,8 +72,8 @@ func (n *Snapshots) nearest(start lineStart, index uint64) lineStart {
 		return start
 	}
 	at := first.GetIndex()
-	for place := range 64 { // in a fixed order, so that a seed gives the same reads
-		w := n.waypoints[place]
+	for level := range 64 { // in a fixed order, so that a seed gives the same reads
+		w := n.waypoints[level]
 		isCloser := w.head.Line == first.GetLine() && at < w.head.Index && w.head.Index <= index
 		if isCloser && n.isInLog(w) {
 			start, at = w.lineStart, w.head.Index

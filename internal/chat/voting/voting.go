@@ -30,7 +30,7 @@ type Voting struct {
 	status   *session.Status
 	out      *session.Turn
 
-	grantedAt    place                                // the entry that made this device a voter; zero: the line began with it
+	grantedAt    raftEntry                            // the entry that made this device a voter; zero: the line began with it
 	left         map[uint64]Record                    // vote records of the lines that this device has left
 	accepts      func(index uint64, data []byte) bool // reports whether to accept an entry that the host proposes
 	refusedSince int64                                // Mono ms since when this voter has stalled the chat by rejecting a council; 0: it has not
@@ -48,14 +48,14 @@ func New(
 	return &Voting{facts: facts, roster: roster, peers: peers, hosts: hosts, verifier: verifier, status: status, out: out, accepts: accepts}
 }
 
-// place identifies an entry in the council's Raft log.
-type place struct{ index, term uint64 }
+// raftEntry identifies an entry in the council's Raft log.
+type raftEntry struct{ index, term uint64 }
 
 // EnterLine initializes this device's state in the chat's current Raft group. After a restart it restores the
 // saved state; otherwise saved is nil. isFirstVoter is true if this device is the group's only initial voter.
 func (v *Voting) EnterLine(saved *journal.Saved, isFirstVoter bool) {
 	v.hosts.Raft().Reset(v.facts.Now().Mono, v.left[v.facts.State().Head.Line] == voteGivenUp)
-	v.grantedAt, v.applied, v.checkpointIndex = place{}, 0, 0
+	v.grantedAt, v.applied, v.checkpointIndex = raftEntry{}, 0, 0
 	if saved == nil {
 		v.out.Batch().Raft = &journal.RaftChange{Line: v.facts.State().Head.Line, Reset: true}
 		for _, key := range []storekey.Chat{valueHard, valueConfig, valueMail, valueCompacted, valueApplied, valueGranted} {
@@ -65,7 +65,7 @@ func (v *Voting) EnterLine(saved *journal.Saved, isFirstVoter bool) {
 	}
 	if saved != nil && len(saved.Values[valueGranted]) == 16 {
 		from := saved.Values[valueGranted]
-		v.grantedAt = place{journal.ReadNumber(from[:8]), journal.ReadNumber(from[8:])}
+		v.grantedAt = raftEntry{journal.ReadNumber(from[:8]), journal.ReadNumber(from[8:])}
 	}
 	if was := ReadRaft(saved, v.facts.State().Head.Line); was != nil || isFirstVoter {
 		v.joinCouncil(was)
@@ -123,14 +123,14 @@ func (v *Voting) CouncilNamed(before []demes.DeviceID, term, slot uint64) {
 	// To prevent double voting, a former voter starts only if the entry is past every entry that it may have
 	// acknowledged (spec/log.md#votes).
 	if was := v.left[v.facts.State().Head.Line]; v.hosts.Raft().Group() == nil && newly && slot > was.Last {
-		v.grantVote(place{index: slot, term: term})
+		v.grantVote(raftEntry{index: slot, term: term})
 	}
 	v.UpdateSuccession()
 	v.hosts.ScheduleDuties(0)
 }
 
 // grantVote makes this device a new voter, with an empty Raft log.
-func (v *Voting) grantVote(at place) {
+func (v *Voting) grantVote(at raftEntry) {
 	v.grantedAt = at
 	v.out.Put(valueGranted, append(journal.Number(at.index), journal.Number(at.term)...))
 	v.joinCouncil(nil)
@@ -144,7 +144,7 @@ func (v *Voting) RestartAtFork() {
 	}
 	v.LeaveLine(v.facts.State().Head.Line)
 	v.EnterLine(nil, false)
-	v.grantVote(place{index: 2, term: 1}) // the lowest place that an entry can have
+	v.grantVote(raftEntry{index: 2, term: 1}) // the lowest place that an entry can have
 }
 
 // acceptsChange reports whether this device accepts the leader's proposed change of the Raft voters at index.

@@ -340,13 +340,13 @@ func checkDisk(dir string) check {
 
 // checkKey says what protects the chats on this disk.
 func checkKey(dir string) check {
-	place, err := keystore.PlaceOfKey(dir)
+	storage, err := keystore.StorageOfKey(dir)
 	switch {
 	case err != nil:
 		return check{Name: "key", Detail: "The key of your chats cannot be read: " + err.Error(), Advice: "Check that the data folder belongs to you."}
-	case place == keystore.KeyPassphrase:
+	case storage == keystore.KeyPassphrase:
 		return check{Name: "key", OK: true, Detail: "Your chats are protected by a passphrase"}
-	case place == keystore.KeyKeychain:
+	case storage == keystore.KeyKeychain:
 		return check{Name: "key", OK: true, Detail: "Your chats are protected by the system's keychain"}
 	}
 	return check{Name: "key", OK: true, Detail: "The key of your chats is stored next to them: anyone who can read the data folder can read your chats",

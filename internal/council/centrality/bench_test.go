@@ -13,10 +13,10 @@ import (
 // place has an access delay, one path in ten takes a detour, and one in twenty is
 // blocked.
 func world(n int, widthMs float64, random *rand.Rand) [][]float64 {
-	type place struct{ x, y, access float64 }
-	places := make([]place, n)
-	for i := range places {
-		places[i] = place{widthMs * random.Float64(), widthMs / 2 * random.Float64(), 1 + 14*random.Float64()}
+	type index struct{ x, y, access float64 }
+	indexes := make([]index, n)
+	for i := range indexes {
+		indexes[i] = index{widthMs * random.Float64(), widthMs / 2 * random.Float64(), 1 + 14*random.Float64()}
 	}
 	table := make([][]float64, n)
 	for i := range table {
@@ -24,7 +24,7 @@ func world(n int, widthMs float64, random *rand.Rand) [][]float64 {
 	}
 	for i := range n {
 		for j := range i {
-			a, b := places[i], places[j]
+			a, b := indexes[i], indexes[j]
 			ms := math.Hypot(a.x-b.x, a.y-b.y) + a.access + b.access
 			switch draw := random.Float64(); {
 			case draw < 0.05:
@@ -43,10 +43,10 @@ func BenchmarkSuccession(b *testing.B) {
 		name    string
 		widthMs float64
 	}{{"country", 15}, {"continent", 40}, {"planet", 150}}
-	for _, place := range maps {
+	for _, index := range maps {
 		for _, n := range []int{9, 50, 250, 1000} {
-			m := costs(b, members(n), world(n, place.widthMs, rand.New(rand.NewPCG(1, uint64(n)))))
-			b.Run(fmt.Sprintf("%s/%d", place.name, n), func(b *testing.B) {
+			m := costs(b, members(n), world(n, index.widthMs, rand.New(rand.NewPCG(1, uint64(n)))))
+			b.Run(fmt.Sprintf("%s/%d", index.name, n), func(b *testing.B) {
 				b.ReportAllocs()
 				for b.Loop() {
 					m.Routes().Succession()

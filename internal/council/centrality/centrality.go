@@ -94,7 +94,7 @@ type Matrix struct {
 // caller listed them.
 type roster struct {
 	members []Member
-	places  map[ID]int
+	indexes map[ID]int
 }
 
 // NewMatrix returns an empty matrix of the latencies between members. It fails if there are more than MaxMembers
@@ -106,22 +106,22 @@ func NewMatrix(members []Member) (*Matrix, error) {
 	}
 	ordered := slices.Clone(members)
 	slices.SortFunc(ordered, func(a, b Member) int { return bytes.Compare(a.ID[:], b.ID[:]) })
-	places := make(map[ID]int, n)
-	for place, member := range ordered {
-		places[member.ID] = place
+	indexes := make(map[ID]int, n)
+	for index, member := range ordered {
+		indexes[member.ID] = index
 	}
-	if len(places) != n {
+	if len(indexes) != n {
 		return nil, fmt.Errorf("new matrix of %d: %w", n, ErrRepeatedMember)
 	}
-	return &Matrix{roster{ordered, places}, make([]edge, n*n)}, nil
+	return &Matrix{roster{ordered, indexes}, make([]edge, n*n)}, nil
 }
 
 // Report stores a latency sample that one member has measured to another, replacing any earlier one. An empty or
 // malformed sample deletes the earlier one. Report returns false, and changes nothing, unless the two ids are
 // distinct members.
 func (m *Matrix) Report(from, to ID, sample Sample) bool {
-	i, fromIsMember := m.places[from]
-	j, toIsMember := m.places[to]
+	i, fromIsMember := m.indexes[from]
+	j, toIsMember := m.indexes[to]
 	if !fromIsMember || !toIsMember || i == j {
 		return false
 	}
@@ -161,8 +161,8 @@ func (r *Routes) Succession() []Rank {
 	}
 	slices.SortFunc(scores, score.compare)
 	ranks := make([]Rank, len(scores))
-	for place, s := range scores {
-		ranks[place] = Rank{s.member.ID, float64(s.sum) / (weightUnit * microsPerMs), s.reachable}
+	for index, s := range scores {
+		ranks[index] = Rank{s.member.ID, float64(s.sum) / (weightUnit * microsPerMs), s.reachable}
 	}
 	return ranks
 }

@@ -115,10 +115,10 @@ func TestSuccessionRanksByCloseness(t *testing.T) {
 			if got := order(ranks); !slices.Equal(got, test.order) {
 				t.Fatalf("order: got %v, want %v (%v)", got, test.order, ranks)
 			}
-			for place, rank := range ranks {
-				if rank.ScoreMs != test.scores[place] || rank.Reachable != test.reachable[place] {
+			for index, rank := range ranks {
+				if rank.ScoreMs != test.scores[index] || rank.Reachable != test.reachable[index] {
 					t.Errorf("member %d: got score %v, reachable %d; want %v, %d", number(rank.ID),
-						rank.ScoreMs, rank.Reachable, test.scores[place], test.reachable[place])
+						rank.ScoreMs, rank.Reachable, test.scores[index], test.reachable[index])
 				}
 			}
 		})

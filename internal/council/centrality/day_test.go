@@ -108,7 +108,7 @@ func (w *world8) run(t *testing.T, days int64, total *trial) {
 			sample, _ := meters[i][j].Report()
 			return sample
 		})
-		if to, move := advise(&steering, now, host, measured); move {
+		if to, handover := advise(&steering, now, host, measured); handover {
 			host = to
 			total.moves++
 		}

@@ -164,7 +164,7 @@ func TestSuccessionIsSortedAndComplete(t *testing.T) {
 		g := drawGroup(t)
 		ranks := g.matrix(t).Routes().Succession()
 		seen := map[int]bool{}
-		for place, rank := range ranks {
+		for index, rank := range ranks {
 			i := number(rank.ID)
 			seen[i] = true
 			sum, reachable := 0.0, 0
@@ -180,8 +180,8 @@ func TestSuccessionIsSortedAndComplete(t *testing.T) {
 			if rank.ScoreMs != w*sum || rank.Reachable != reachable {
 				t.Fatalf("member %d: got %+v, want score %v, reachable %d", i, rank, w*sum, reachable)
 			}
-			if place > 0 && !g.isBefore(ranks[place-1], rank) {
-				t.Fatalf("%+v stands before %+v", ranks[place-1], rank)
+			if index > 0 && !g.isBefore(ranks[index-1], rank) {
+				t.Fatalf("%+v stands before %+v", ranks[index-1], rank)
 			}
 		}
 		if len(seen) != len(g.members) || len(ranks) != len(g.members) {

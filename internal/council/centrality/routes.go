@@ -156,8 +156,8 @@ func (r *Routes) NextHop(from, to ID) (ID, bool) {
 }
 
 func (r *Routes) pair(from, to ID) (int, bool) {
-	i, fromIsMember := r.places[from]
-	j, toIsMember := r.places[to]
+	i, fromIsMember := r.indexes[from]
+	j, toIsMember := r.indexes[to]
 	return i*len(r.members) + j, fromIsMember && toIsMember
 }
 

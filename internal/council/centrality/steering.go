@@ -5,12 +5,12 @@ package centrality
 const (
 	// WindowMs is the interval between two counted comparisons of the members with the host.
 	WindowMs = 10_000
-	// WindowsToMove is how many consecutive comparisons a member has to win.
-	WindowsToMove = 6
-	// MinMoveGapMs is the minimum time between two moves. If the measurements have changed again, MinChangeGapMs
+	// WindowsToHandOver is how many consecutive comparisons a member has to win.
+	WindowsToHandOver = 6
+	// MinHandoverGapMs is the minimum time between two handovers. If the measurements have changed again, MinChangeGapMs
 	// applies instead.
-	MinMoveGapMs   = 60_000
-	MinChangeGapMs = 10_000
+	MinHandoverGapMs = 60_000
+	MinChangeGapMs   = 10_000
 	// SurveyMs is how long a survey may take. Measuring takes about a second; the rest
 	// is for members that were suspended for a while.
 	SurveyMs = 30_000
@@ -19,9 +19,9 @@ const (
 
 	// A member is better if messages then arrive sooner by a tenth and by 5 ms, on the
 	// two hops from an author through the host to a member.
-	moveGainShare = 0.10
-	moveGainMs    = 5.0
-	deliveryHops  = 2
+	handoverGainShare = 0.10
+	handoverGainMs    = 5.0
+	deliveryHops      = 2
 )
 
 // Advice is the action that a Steering recommends to the host.
@@ -34,8 +34,8 @@ const (
 	// advised when a change makes another member seem better. Members detect a change at different times, and a
 	// ranking that mixes old and new measurements often names the wrong member.
 	Survey
-	// Move means: hand over.
-	Move
+	// HandOver means: hand over.
+	HandOver
 )
 
 // Steering decides when the host (Raft leader) should transfer the leadership to a member with lower latencies to
@@ -46,14 +46,14 @@ type Steering struct {
 	host ID
 	// streaks maps each member that was better than the host in the last comparison to its number of consecutive wins.
 	// It has at most MaxMembers entries.
-	streaks    map[ID]int
-	lastWindow instant
-	lastMove   instant
-	rivals     bool    // a member was better than the host in the last call to Advise
-	changed    bool    // Changed was called since the last survey
-	survey     instant // when the survey in progress was advised
-	surveyed   bool    // a survey is complete
-	advised    bool    // the last move was advised here, at lastMove
+	streaks      map[ID]int
+	lastWindow   instant
+	lastHandover instant
+	rivals       bool    // a member was better than the host in the last call to Advise
+	changed      bool    // Changed was called since the last survey
+	survey       instant // when the survey in progress was advised
+	surveyed     bool    // a survey is complete
+	advised      bool    // the last move was advised here, at lastHandover
 }
 
 // Changed records that the latencies between members may have changed, as after a start, a join or a reconnect.
@@ -68,7 +68,7 @@ func (s *Steering) Surveyed() { s.surveyed = true }
 // Moved records the time of a leadership transfer, so that Advise does not recommend another too soon. Call it for
 // transfers that Advise did not recommend.
 func (s *Steering) Moved(nowMs int64) {
-	s.lastMove.set(nowMs)
+	s.lastHandover.set(nowMs)
 	s.advised = false
 	s.endSurvey()
 }
@@ -78,7 +78,7 @@ func (s *Steering) endSurvey() { s.survey, s.surveyed = instant{}, false }
 // NextCheckIn returns the delay in ms until the caller should call Advise again to reconsider the choice of
 // leader. The timer is needed only while HasRivals is true.
 func (s *Steering) NextCheckIn(nowMs int64) int64 {
-	if age, moved := s.lastMove.age(nowMs); moved && age < MinChangeGapMs {
+	if age, moved := s.lastHandover.age(nowMs); moved && age < MinChangeGapMs {
 		return MinChangeGapMs - age
 	}
 	return WindowMs
@@ -108,16 +108,16 @@ func (s *Steering) Advise(nowMs int64, host ID, succession []Rank) (to ID, advic
 	}
 	s.updateStreaks(nowMs, better)
 	first := succession[0].ID
-	advice = s.decide(nowMs, better[first], s.streaks[first] >= WindowsToMove)
+	advice = s.decide(nowMs, better[first], s.streaks[first] >= WindowsToHandOver)
 	switch advice {
 	case Survey:
 		s.changed = false
 		s.survey.set(nowMs)
-	case Move:
+	case HandOver:
 		s.streaks, s.changed = nil, false
 		s.Moved(nowMs)
 		s.advised = true
-		return first, Move
+		return first, HandOver
 	}
 	return ID{}, advice
 }
@@ -126,10 +126,10 @@ func (s *Steering) Advise(nowMs int64, host ID, succession []Rank) (to ID, advic
 // (Move). A better rival leads to a survey if latencies have just changed, and to a move if the survey confirms it
 // or if it lasts. It advises staying during a survey and in the cooldown after a move, and ends a finished survey.
 //   - rivalBetter: another member would be a faster leader right now.
-//   - betterForLong: that member has been faster for WindowsToMove checks in a row.
+//   - betterForLong: that member has been faster for WindowsToHandOver checks in a row.
 func (s *Steering) decide(nowMs int64, rivalBetter, betterForLong bool) Advice {
-	sinceMove, moved := s.lastMove.age(nowMs)
-	if moved && sinceMove < MinChangeGapMs {
+	sinceHandover, moved := s.lastHandover.age(nowMs)
+	if moved && sinceHandover < MinChangeGapMs {
 		return Stay
 	}
 	s.changed = s.changed || s.advised
@@ -138,7 +138,7 @@ func (s *Steering) decide(nowMs int64, rivalBetter, betterForLong bool) Advice {
 		s.endSurvey()
 		s.changed = false // the reports of the survey were the change
 		if rivalBetter {
-			return Move
+			return HandOver
 		}
 	}
 	if age, underWay := s.survey.age(nowMs); underWay && age < SurveyMs {
@@ -151,8 +151,8 @@ func (s *Steering) decide(nowMs int64, rivalBetter, betterForLong bool) Advice {
 		return Stay
 	case s.changed:
 		return Survey
-	case betterForLong && (!moved || sinceMove >= MinMoveGapMs):
-		return Move
+	case betterForLong && (!moved || sinceHandover >= MinHandoverGapMs):
+		return HandOver
 	}
 	return Stay
 }
@@ -201,13 +201,13 @@ func find(succession []Rank, id ID) (Rank, bool) {
 
 // Beats reports whether the member with rank r would be a clearly better leader than the member with rank host.
 // The member that reaches more peers wins. If they reach equally many, r's latency must be lower by both a
-// relative and an absolute margin (moveGainShare and moveGainMs).
+// relative and an absolute margin (handoverGainShare and handoverGainMs).
 func (r Rank) Beats(host Rank) bool {
 	if r.Reachable != host.Reachable || r.Reachable == 0 {
 		return r.Reachable > host.Reachable
 	}
 	gainMs := deliveryHops * (host.ScoreMs - r.ScoreMs) / float64(r.Reachable)
-	return gainMs >= moveGainMs && r.ScoreMs <= (1-moveGainShare)*host.ScoreMs
+	return gainMs >= handoverGainMs && r.ScoreMs <= (1-handoverGainShare)*host.ScoreMs
 }
 
 // instant is an optional timestamp in ms.

@@ -20,20 +20,20 @@ func ranked(numbersAndScores ...float64) []centrality.Rank {
 const window = centrality.WindowMs
 
 // advise reports whether to move now. A survey is complete at once.
-func advise(s *centrality.Steering, nowMs int64, host centrality.ID, succession []centrality.Rank) (to centrality.ID, move bool) {
+func advise(s *centrality.Steering, nowMs int64, host centrality.ID, succession []centrality.Rank) (to centrality.ID, handover bool) {
 	to, advice := s.Advise(nowMs, host, succession)
 	if advice == centrality.Survey {
 		s.Surveyed()
 		to, advice = s.Advise(nowMs, host, succession)
 	}
-	return to, advice == centrality.Move
+	return to, advice == centrality.HandOver
 }
 
 func TestHostMovesAfterSixBetterWindows(t *testing.T) {
 	tests := []struct {
 		name       string
 		succession []centrality.Rank
-		move       bool
+		handover   bool
 	}{
 		{"the host is first", ranked(0, 50, 1, 60), false},
 		{"better by 10 % and 5 ms", ranked(1, 54, 0, 60), true},
@@ -52,13 +52,13 @@ func TestHostMovesAfterSixBetterWindows(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			var s centrality.Steering
 			for i := range int64(5) {
-				if to, move := advise(&s, i*window, id(0), test.succession); move {
+				if to, handover := advise(&s, i*window, id(0), test.succession); handover {
 					t.Fatalf("window %d: moved to %d, want none before the sixth", i+1, number(to))
 				}
 			}
-			to, move := advise(&s, 5*window, id(0), test.succession)
-			if move != test.move || (move && to != id(1)) {
-				t.Errorf("sixth window: got %d, %v; want %v", number(to), move, test.move)
+			to, handover := advise(&s, 5*window, id(0), test.succession)
+			if handover != test.handover || (handover && to != id(1)) {
+				t.Errorf("sixth window: got %d, %v; want %v", number(to), handover, test.handover)
 			}
 		})
 	}
@@ -72,11 +72,11 @@ func TestOneWorseWindowBeginsTheRowAnew(t *testing.T) {
 		if i == 5 {
 			succession = worse
 		}
-		if _, move := advise(&s, i*window, id(0), succession); move {
+		if _, handover := advise(&s, i*window, id(0), succession); handover {
 			t.Fatalf("moved in window %d, want in window 12", i+1)
 		}
 	}
-	if _, move := advise(&s, 11*window, id(0), better); !move {
+	if _, handover := advise(&s, 11*window, id(0), better); !handover {
 		t.Error("window 12: got no move, want one")
 	}
 }
@@ -84,11 +84,11 @@ func TestOneWorseWindowBeginsTheRowAnew(t *testing.T) {
 func TestCallsWithinAWindowCountOnce(t *testing.T) {
 	var s centrality.Steering
 	for now := int64(0); now < 5*window; now += 100 {
-		if _, move := advise(&s, now, id(0), ranked(1, 50, 0, 60)); move {
+		if _, handover := advise(&s, now, id(0), ranked(1, 50, 0, 60)); handover {
 			t.Fatalf("moved after %d ms, want after %d", now, 5*window)
 		}
 	}
-	if _, move := advise(&s, 5*window, id(0), ranked(1, 50, 0, 60)); !move {
+	if _, handover := advise(&s, 5*window, id(0), ranked(1, 50, 0, 60)); !handover {
 		t.Error("got no move after six windows")
 	}
 }
@@ -96,7 +96,7 @@ func TestCallsWithinAWindowCountOnce(t *testing.T) {
 func TestWindowsThatLieFarApartAreNoRow(t *testing.T) {
 	var s centrality.Steering
 	for i := range int64(20) {
-		if _, move := advise(&s, i*3*window, id(0), ranked(1, 50, 0, 60)); move {
+		if _, handover := advise(&s, i*3*window, id(0), ranked(1, 50, 0, 60)); handover {
 			t.Fatalf("moved in comparison %d, though each is 30 s after the last", i+1)
 		}
 	}
@@ -109,9 +109,9 @@ func TestRivalsThatTakeTurnsDoNotHoldEachOtherBack(t *testing.T) {
 		if i%2 == 1 {
 			succession = ranked(2, 50, 1, 51, 0, 60)
 		}
-		to, move := advise(&s, i*window, id(0), succession)
-		if move != (i == 5) || (move && to != id(2)) {
-			t.Fatalf("window %d: got %d, %v; want a move to 2 in the sixth", i+1, number(to), move)
+		to, handover := advise(&s, i*window, id(0), succession)
+		if handover != (i == 5) || (handover && to != id(2)) {
+			t.Fatalf("window %d: got %d, %v; want a move to 2 in the sixth", i+1, number(to), handover)
 		}
 	}
 }
@@ -121,26 +121,26 @@ func TestLuckyNewcomerAtTheTopMustWait(t *testing.T) {
 	for i := range int64(5) {
 		advise(&s, i*window, id(0), ranked(1, 50, 2, 58, 0, 60))
 	}
-	if to, move := advise(&s, 5*window, id(0), ranked(2, 40, 1, 50, 0, 60)); move {
+	if to, handover := advise(&s, 5*window, id(0), ranked(2, 40, 1, 50, 0, 60)); handover {
 		t.Fatalf("moved to %d, which was better only once", number(to))
 	}
-	if to, move := advise(&s, 6*window, id(0), ranked(1, 50, 2, 58, 0, 60)); !move || to != id(1) {
-		t.Errorf("got %d, %v; want 1, which was better seven times", number(to), move)
+	if to, handover := advise(&s, 6*window, id(0), ranked(1, 50, 2, 58, 0, 60)); !handover || to != id(1) {
+		t.Errorf("got %d, %v; want 1, which was better seven times", number(to), handover)
 	}
 }
 
 func TestChangeSkipsTheWindowsButNotTheMargin(t *testing.T) {
 	var s centrality.Steering
 	s.Changed()
-	if _, move := advise(&s, 0, id(0), ranked(1, 58, 0, 60)); move {
+	if _, handover := advise(&s, 0, id(0), ranked(1, 58, 0, 60)); handover {
 		t.Error("moved for less than the margin")
 	}
-	if _, move := advise(&s, 100, id(0), ranked(1, 50, 0, 60)); move {
+	if _, handover := advise(&s, 100, id(0), ranked(1, 50, 0, 60)); handover {
 		t.Error("moved by a change that was over")
 	}
 	s.Changed()
-	if to, move := advise(&s, 200, id(0), ranked(1, 50, 0, 60)); !move || to != id(1) {
-		t.Errorf("got %d, %v; want a move to 1 at once", number(to), move)
+	if to, handover := advise(&s, 200, id(0), ranked(1, 50, 0, 60)); !handover || to != id(1) {
+		t.Errorf("got %d, %v; want a move to 1 at once", number(to), handover)
 	}
 }
 
@@ -159,7 +159,7 @@ func TestMixedMeasurementsMoveNobody(t *testing.T) {
 		}
 	}
 	s.Surveyed()
-	if to, advice := s.Advise(centrality.SurveyMs-1, id(0), ranked(2, 50, 1, 60, 0, 90)); advice != centrality.Move || to != id(2) {
+	if to, advice := s.Advise(centrality.SurveyMs-1, id(0), ranked(2, 50, 1, 60, 0, 90)); advice != centrality.HandOver || to != id(2) {
 		t.Errorf("after the survey: got advice %d to %d, want a move to 2", advice, number(to))
 	}
 }
@@ -183,11 +183,11 @@ func TestSurveyWithoutAnEndLeavesTheRow(t *testing.T) {
 	var s centrality.Steering
 	s.Changed()
 	for now := int64(0); now < 5*window; now += window {
-		if _, advice := s.Advise(now, id(0), ranked(1, 50, 0, 60)); advice == centrality.Move {
+		if _, advice := s.Advise(now, id(0), ranked(1, 50, 0, 60)); advice == centrality.HandOver {
 			t.Fatalf("moved after %d ms without a survey's end", now)
 		}
 	}
-	if to, advice := s.Advise(5*window, id(0), ranked(1, 50, 0, 60)); advice != centrality.Move || to != id(1) {
+	if to, advice := s.Advise(5*window, id(0), ranked(1, 50, 0, 60)); advice != centrality.HandOver || to != id(1) {
 		t.Errorf("after six windows: got advice %d to %d, want a move to 1", advice, number(to))
 	}
 }
@@ -196,11 +196,11 @@ func TestAtMostOneMoveAMinuteWithoutAChange(t *testing.T) {
 	var s centrality.Steering
 	s.Moved(1000)
 	for now := int64(1000); now < 61_000; now += window {
-		if _, move := advise(&s, now, id(0), ranked(1, 50, 0, 60)); move {
+		if _, handover := advise(&s, now, id(0), ranked(1, 50, 0, 60)); handover {
 			t.Fatalf("moved %d ms after the last move", now-1000)
 		}
 	}
-	if _, move := advise(&s, 61_000, id(0), ranked(1, 50, 0, 60)); !move {
+	if _, handover := advise(&s, 61_000, id(0), ranked(1, 50, 0, 60)); !handover {
 		t.Error("got no move a minute after the last")
 	}
 }
@@ -216,8 +216,8 @@ func TestAtMostOneMoveInTenSecondsWhateverChanges(t *testing.T) {
 		if first == second {
 			continue
 		}
-		to, move := advise(&s, now, host, ranked(first, 10, second, 100))
-		if !move {
+		to, handover := advise(&s, now, host, ranked(first, 10, second, 100))
+		if !handover {
 			continue
 		}
 		if now-movedAt < centrality.MinChangeGapMs {
@@ -234,13 +234,13 @@ func TestAtMostOneMoveInTenSecondsWhateverChanges(t *testing.T) {
 func TestHandoverThatFailedIsTriedAgain(t *testing.T) {
 	var s centrality.Steering
 	s.Changed()
-	if _, move := advise(&s, 0, id(0), ranked(1, 50, 0, 60)); !move {
+	if _, handover := advise(&s, 0, id(0), ranked(1, 50, 0, 60)); !handover {
 		t.Fatal("got no move")
 	}
-	if _, move := advise(&s, 9_999, id(0), ranked(1, 50, 0, 60)); move {
+	if _, handover := advise(&s, 9_999, id(0), ranked(1, 50, 0, 60)); handover {
 		t.Error("moved again within ten seconds")
 	}
-	if _, move := advise(&s, 10_000, id(0), ranked(1, 50, 0, 60)); !move {
+	if _, handover := advise(&s, 10_000, id(0), ranked(1, 50, 0, 60)); !handover {
 		t.Error("the host has not moved for ten seconds, and it is not tried again")
 	}
 }
@@ -251,12 +251,12 @@ func TestNewHostStartsItsOwnRow(t *testing.T) {
 		advise(&s, i*window, id(0), ranked(2, 50, 0, 60, 1, 60))
 	}
 	for i := int64(5); i < 10; i++ {
-		if _, move := advise(&s, i*window, id(1), ranked(2, 50, 0, 60, 1, 60)); move {
+		if _, handover := advise(&s, i*window, id(1), ranked(2, 50, 0, 60, 1, 60)); handover {
 			t.Fatalf("window %d: moved by the row against the former host", i+1)
 		}
 	}
-	if to, move := advise(&s, 10*window, id(1), ranked(2, 50, 0, 60, 1, 60)); !move || to != id(2) {
-		t.Errorf("got %d, %v; want a move to 2", number(to), move)
+	if to, handover := advise(&s, 10*window, id(1), ranked(2, 50, 0, 60, 1, 60)); !handover || to != id(2) {
+		t.Errorf("got %d, %v; want a move to 2", number(to), handover)
 	}
 }
 
@@ -285,9 +285,9 @@ func TestClockThatJumpsBackDoesNotStopSteering(t *testing.T) {
 	advise(&s, 1_000_000, id(0), ranked(1, 50, 0, 60))
 	s.Moved(1_000_000)
 	for now := int64(0); now <= 60_000; now += window {
-		_, move := advise(&s, now, id(0), ranked(1, 50, 0, 60))
-		if move != (now == 60_000) {
-			t.Fatalf("at %d ms: got %v, want a move after one minute", now, move)
+		_, handover := advise(&s, now, id(0), ranked(1, 50, 0, 60))
+		if handover != (now == 60_000) {
+			t.Fatalf("at %d ms: got %v, want a move after one minute", now, handover)
 		}
 	}
 }

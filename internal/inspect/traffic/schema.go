@@ -186,7 +186,7 @@ func innerOf(d protoreflect.FieldDescriptor) protoreflect.MessageDescriptor {
 		return declared.ByName("Continuation")
 	case "demes.v1.SignedHead.body":
 		return declared.ByName("HeadBody")
-	case "demes.v1.RemovalNote.body":
+	case "demes.v1.RemovalProof.body":
 		return declared.ByName("RemovalBody")
 	case "demes.v1.JoinRequest.body":
 		return declared.ByName("JoinBody")

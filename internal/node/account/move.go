@@ -45,13 +45,13 @@ func (l *DeviceList) webAppForMove() string {
 	return ""
 }
 
-// FinishMove has the new device revoke this one. It returns before that is done.
+// FinishSwitch has the new device revoke this one. It returns before that is done.
 func (l *DeviceList) FinishMove() error {
 	defer l.cfg.Rounds.Request()
 	return l.cfg.Mover.Finish()
 }
 
-// CancelMove ends a move. A device that waits for the confirmation is declined. One that was added stays, with what it
+// CancelSwitch ends a move. A device that waits for the confirmation is declined. One that was added stays, with what it
 // has got.
 func (l *DeviceList) CancelMove() error {
 	if err := l.cfg.Linker.EndMoveLink(); err != nil {

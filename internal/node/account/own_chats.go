@@ -159,7 +159,7 @@ func (o *OwnChats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts in
 		if relays := o.cfg.Mail.ForOwnDevice(c.Mailbox().Boxes().Relays()); len(relays) > 0 {
 			added.Relays, added.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 		}
-		if server := c.PushNotes().Pusher(); !server.IsZero() {
+		if server := c.PushMemos().Pusher(); !server.IsZero() {
 			added.Server = server[:]
 		}
 		return added, nil

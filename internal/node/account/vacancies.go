@@ -78,10 +78,10 @@ func (vs *Vacancies) offerVacancy(ctx context.Context, r *runner.Runner, to wire
 		return
 	}
 	vs.sent.Sent(name, vs.cfg.Now().Mono)
-	place, err := r.Query(ctx, nil, func(c *chat.Chat) (*wire.AddedChat, error) { return vs.vacancyFor(r, c, to), nil })
-	if err == nil && place != nil {
+	offer, err := r.Query(ctx, nil, func(c *chat.Chat) (*wire.AddedChat, error) { return vs.vacancyFor(r, c, to), nil })
+	if err == nil && offer != nil {
 		// If the request is lost, the offer is repeated.
-		_, _, _ = vs.cfg.Network.Join(ctx, wire.Target{Device: to.Device[:]}, wire.Marshal(&wire.JoinAsk{Place: place}))
+		_, _, _ = vs.cfg.Network.Join(ctx, wire.Target{Device: to.Device[:]}, wire.Marshal(&wire.JoinAsk{Vacancy: offer}))
 	}
 }
 
@@ -93,15 +93,15 @@ func (vs *Vacancies) vacancyFor(r *runner.Runner, c *chat.Chat, to wire.AccountD
 		return nil
 	}
 	view := c.View()
-	place := &wire.AddedChat{Chat: r.ID[:], Suite: uint32(c.Facts().State().Suite), Title: view.Title, Contacts: directory.Contacts(c, vs.cfg.Addresses(), directory.MaxLinkContacts)}
+	offer := &wire.AddedChat{Chat: r.ID[:], Suite: uint32(c.Facts().State().Suite), Title: view.Title, Contacts: directory.Contacts(c, vs.cfg.Addresses(), directory.MaxLinkContacts)}
 	if relays := c.Mailbox().Boxes().Relays(); len(relays) > 0 {
-		place.Relays, place.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
+		offer.Relays, offer.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 	}
-	if server := c.PushNotes().Pusher(); !server.IsZero() {
-		place.Server = server[:]
+	if server := c.PushMemos().Pusher(); !server.IsZero() {
+		offer.Server = server[:]
 	}
 	var others []demes.PersonView
-	for _, one := range place.Contacts {
+	for _, one := range offer.Contacts {
 		m := c.Facts().State().Members[wire.Device(one.GetDevice())]
 		one.Account = m.Cert.GetAccount()
 		if m.Account == to.Account {
@@ -113,19 +113,19 @@ func (vs *Vacancies) vacancyFor(r *runner.Runner, c *chat.Chat, to wire.AccountD
 		}
 	}
 	if view.Untitled {
-		place.Title = demes.NamesTitle(others)
+		offer.Title = demes.NamesTitle(others)
 	}
-	return place
+	return offer
 }
 
 // HandleVacancy starts joining a chat when a peer reports a "vacancy": one of the user's devices was a member and
 // has been revoked, so this device may replace it.
-func (vs *Vacancies) HandleVacancy(from demes.DeviceID, place *wire.AddedChat) error {
+func (vs *Vacancies) HandleVacancy(from demes.DeviceID, offer *wire.AddedChat) error {
 	// The peer must share another chat with this device. It cannot trick the user into a new chat, because the join
 	// succeeds only if the revoked device was a member.
 	joins := vs.cfg.Joins()
 	sender, known := vs.cfg.Directory.AccountOf(from)
-	id := demes.ChatID(wire.HashOf(place.GetChat()))
+	id := demes.ChatID(wire.HashOf(offer.GetChat()))
 	mayAccept := known && vs.cfg.Directory.MayBringChats(sender) && joins != nil && vs.hasRevokedOwn()
 	if !mayAccept || vs.cfg.Chats.Runner(id) != nil || vs.cfg.Chats.IsDeleted(id) {
 		return join.ErrPromptRefused
@@ -138,7 +138,7 @@ func (vs *Vacancies) HandleVacancy(from demes.DeviceID, place *wire.AddedChat) e
 	if len(waiting) >= join.MaxBrought || vs.cfg.Chats.CheckCanAdd() != nil {
 		return join.ErrPromptTooEarly
 	}
-	one := profile.NewReturn(place)
+	one := profile.NewReturn(offer)
 	one.Offered = true
 	if vs.cfg.Consent.IsBlocked(sender) { // its relays would see this device's address
 		one.Relays = nil

@@ -75,13 +75,13 @@ func (vs *Vacancies) mailableVacancies() map[vacancy]demes.ChatID {
 
 // mailVacancy queues the offer of a vacancy in the mailbox of the carrier chat.
 func (vs *Vacancies) mailVacancy(ctx context.Context, v vacancy, carrier demes.ChatID) error {
-	place, err := vs.cfg.Chats.Read(ctx, v.chat, func(r *runner.Runner, c *chat.Chat) (*wire.AddedChat, error) { return vs.vacancyFor(r, c, v.to), nil })
-	if place == nil {
+	offer, err := vs.cfg.Chats.Read(ctx, v.chat, func(r *runner.Runner, c *chat.Chat) (*wire.AddedChat, error) { return vs.vacancyFor(r, c, v.to), nil })
+	if offer == nil {
 		return err
 	}
 	d := dispatch.Dispatch{
-		To: v.to.Device, Topic: v.topic(), Version: demes.Sum(wire.Marshal(&wire.AddedChat{Relays: place.GetRelays()})),
-		Frame: &wire.Frame{Kind: &wire.Frame_Place{Place: place}}, TTL: join.PromptTTL.Milliseconds(), Steps: []string{join.Step(v.chat)},
+		To: v.to.Device, Topic: v.topic(), Version: demes.Sum(wire.Marshal(&wire.AddedChat{Relays: offer.GetRelays()})),
+		Frame: &wire.Frame{Kind: &wire.Frame_Vacancy{Vacancy: offer}}, TTL: join.PromptTTL.Milliseconds(), Steps: []string{join.Step(v.chat)},
 	}
 	vs.cfg.Directory.InMailbox(ctx, carrier, func(q *dispatch.Queue) { q.Send(d) })
 	return nil

@@ -63,14 +63,14 @@ func (dr *Door) HandleRequest(ctx context.Context, hold time.Duration, from deme
 	}
 	id := body.GetChat()
 	if request.GetRequest() == nil {
-		id = request.GetCard().GetChat()
+		id = request.GetAdvert().GetChat()
 	}
 	r := dr.cfg.Chats.Runner(demes.ChatID(wire.HashOf(id)))
 	if r == nil {
 		return join.Refusal(demes.CodeRefused)
 	}
 	dr.cfg.DeviceUpdates.HandleJoinRevocations(from, request.GetRevocations())
-	if hold == 0 || request.GetCard() != nil { // a delayed card (log position) would be stale
+	if hold == 0 || request.GetAdvert() != nil { // a delayed advert (log position) would be stale
 		answer, _ := dr.answerJoin(ctx, r, from, address, request)
 		return answer
 	}

@@ -37,7 +37,7 @@ func (iv *Inviter) guestContacts(c *chat.Chat, maxMembers int) []*wire.Contact {
 	for _, d := range c.Servers().ActiveKeepers() {
 		if d != iv.cfg.Me.Device && len(contacts) < members+maxLinkKeepers {
 			addresses := links.TrimAddresses(c.Facts().State().Keepers[d].Addresses)
-			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: addresses, WakesGuests: d == c.PushNotes().Pusher()})
+			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: addresses, WakesGuests: d == c.PushMemos().Pusher()})
 		}
 	}
 	return contacts
@@ -48,7 +48,7 @@ func (iv *Inviter) guestContacts(c *chat.Chat, maxMembers int) []*wire.Contact {
 func (iv *Inviter) addReferrals(c *chat.Chat, from demes.DeviceID, request *wire.JoinAsk, response *wire.JoinAnswer) {
 	// A storage-only peer can never admit anybody, so it counts as making the invitee wait.
 	waits := response.GetState() == wire.JoinAnswer_WAITING || c.Facts().IsKeeper()
-	if !waits || request.GetCard() != nil || !c.Membership().MayLearnAddresses(from, request.GetRequest()) {
+	if !waits || request.GetAdvert() != nil || !c.Membership().MayLearnAddresses(from, request.GetRequest()) {
 		return
 	}
 	response.Contacts = iv.guestContacts(c, maxReferred)

@@ -202,7 +202,7 @@ func (iv *Inviter) buildLink(c *chat.Chat, secret []byte, notAfter int64) *wire.
 }
 
 // hasForeignServer reports whether a relay is spelled like a server's, but is at none of a chat. A keeper in a link
-// would vouch for it (spec/server.md#consent).
+// would vouch for it (spec/server.md#known-servers).
 func hasForeignServer(c *chat.Chat, relays []string) bool {
 	return slices.ContainsFunc(relays, func(relay string) bool { return demes.IsServerRelay(relay) && !c.Servers().Endpoints().Has(relay) })
 }

@@ -46,7 +46,7 @@ func (o *Offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link,
 			posted.CompareAndSwap(false, m.Dispatches().IsPosted(d.To, d.Topic))
 			isComing.CompareAndSwap(false, m.Writer().MayDispatchSoon())
 			mayBePosted := m.Dispatches().IsPosted(d.To, d.Topic) || m.Writer().MayDispatchSoon()
-			owesPush.CompareAndSwap(false, mayBePosted && c.PushNotes().Owes(d.To, join.Step(id)))
+			owesPush.CompareAndSwap(false, mayBePosted && c.PushMemos().Owes(d.To, join.Step(id)))
 			return nil
 		})
 	}
@@ -70,7 +70,7 @@ func (o *Offerer) addLaterServer(ctx context.Context, link *wire.Link) {
 		if hasForeignServer(c, link.GetContacts()[0].GetRelays()) {
 			return demes.DeviceID{}, nil
 		}
-		return c.PushNotes().Pusher(), nil
+		return c.PushMemos().Pusher(), nil
 	})
 	if !server.IsZero() {
 		link.Contacts = append(link.Contacts, &wire.Contact{Device: server[:], Keeper: true, WakesGuests: true})

@@ -314,21 +314,21 @@ func (b *Backups) makeScheduledBackup(ctx context.Context, s state) {
 	case <-ctx.Done():
 		return
 	}
-	began, place := b.now(), folder{s.Schedule.Folder, b.cfg.Device}
-	place.removePartial()
+	began, target := b.now(), folder{s.Schedule.Folder, b.cfg.Device}
+	target.removePartial()
 	var result demes.BackupResult
-	err := CheckFolder(place.dir, b.cfg.Dir) // a restored schedule was checked on another computer
+	err := CheckFolder(target.dir, b.cfg.Dir) // a restored schedule was checked on another computer
 	if err == nil {
-		err = WriteFile(place.name(began), func(file io.Writer) (err error) {
+		err = WriteFile(target.name(began), func(file io.Writer) (err error) {
 			result, err = b.write(ctx, file, s.Key)
 			return err
 		})
 	}
-	result.File = place.name(began)
+	result.File = target.name(began)
 	next := b.now().Add(clockCheckInterval)
 	if err == nil {
 		next = began.Add(periods[s.Schedule.Every])
-		if err := place.prune(result.File, s.Schedule.Keep); err != nil {
+		if err := target.prune(result.File, s.Schedule.Keep); err != nil {
 			b.cfg.Log.Warn("an old backup cannot be deleted", "err", err)
 		}
 	}

@@ -14,7 +14,7 @@ func TestAnEnvelopeOpensOnlyForWhoAsked(t *testing.T) {
 	ann, bo, secret := demes.DeviceID{1}, demes.DeviceID{2}, []byte("the canary sings")
 	ask := &wire.Frame{Line: 7, Kind: &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: 1, To: 9}}}
 	answer := &wire.Frame{Line: 7, Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{
-		From: 1, To: 9, Contents: []*wire.Content{{Seq: 3, Plain: secret}}, Removals: []*wire.RemovalNote{{Device: bo[:]}},
+		From: 1, To: 9, Contents: []*wire.Content{{Seq: 3, Plain: secret}}, Removals: []*wire.RemovalProof{{Device: bo[:]}},
 	}}}
 	closed := func(e *Envelopes, to demes.DeviceID, f *wire.Frame) *wire.Frame {
 		t.Helper()

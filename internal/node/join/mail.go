@@ -34,7 +34,7 @@ func (j *join) hasMailbox() bool {
 }
 
 // setRelays records where the request can be posted. Call it before the join starts. With isVouched, the servers
-// among the relays need no consent (spec/server.md#consent).
+// among the relays need no consent (spec/server.md#known-servers).
 func (j *join) setRelays(relays []string, isVouched bool) {
 	if isVouched {
 		j.joins.cfg.Mail.TrustServers(relays)
@@ -45,17 +45,17 @@ func (j *join) setRelays(relays []string, isVouched bool) {
 
 // setServer records who can wake this device, if it is a browser. Call it before the join starts.
 func (j *join) setServer(server demes.DeviceID) {
-	if j.joins.cfg.Browser && j.joins.cfg.GuestNote != nil && !server.IsZero() {
+	if j.joins.cfg.Browser && j.joins.cfg.GuestMemo != nil && !server.IsZero() {
 		j.server, j.view.Notifies = server, true
 	}
 }
 
-// pushNote returns what the join's server should know of this browser.
-func (j *join) pushNote() *wire.PushNote {
+// pushMemo returns what the join's server should know of this browser.
+func (j *join) pushMemo() *wire.PushMemo {
 	if j.isBlockedOffer() || j.cancelled.Load() {
-		return &wire.PushNote{}
+		return &wire.PushMemo{}
 	}
-	return j.joins.cfg.GuestNote(j.chat, j.server, j.offered)
+	return j.joins.cfg.GuestMemo(j.chat, j.server, j.offered)
 }
 
 // canMailTo reports whether requests can be posted to these relays, once the user agrees. A keeper never posts.
@@ -100,7 +100,7 @@ func (j *join) exchangeByMail(ctx context.Context, route wire.MailRoute, request
 		}
 		j.handleMailProgress(posted, waiting)
 	}
-	route.Server, route.PushNote = j.server, j.pushNote
+	route.Server, route.PushMemo = j.server, j.pushMemo
 	answer, from, err := j.joins.cfg.Mail.Join(ctx, route, request, wire.JoinSeed(j.secrets), onProgress)
 	if err != nil || answer.GetState() != wire.JoinAnswer_WELCOME {
 		return answer

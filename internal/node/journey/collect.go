@@ -148,8 +148,8 @@ func (a Collector) requestSteps(ctx context.Context, w *witness) {
 // The peer discloses a send only if permits includes the receiver's signed consent.
 func (a Collector) requestSends(w *witness, permits []*wire.JourneyPermit) {
 	defer time.AfterFunc(hopsTimeout, w.cancel).Stop()
-	notes := a.exchange(w, &wire.JourneyAsk{Permits: permits}).GetNotes()
-	sent, err := decodeSteps(notes, maxAttempts*len(permits))
+	timings := a.exchange(w, &wire.JourneyAsk{Permits: permits}).GetTimings()
+	sent, err := decodeSteps(timings, maxAttempts*len(permits))
 	if err == nil && !slices.ContainsFunc(sent, func(s Step) bool { return s.What != Sent }) {
 		w.sent = sent
 	}
@@ -195,7 +195,7 @@ func (a Collector) receive(w *witness, sentAt time.Duration) (*wire.JourneyAnswe
 // applyResponse validates the timing records that a device reported for a message, and stores them in w. It
 // returns an error if the records are in an impossible order. isAuthor is true if the device wrote the message.
 func (w *witness) applyResponse(answer *wire.JourneyAnswer, isAuthor bool) error {
-	steps, err := decodeSteps(answer.GetNotes(), 3)
+	steps, err := decodeSteps(answer.GetTimings(), 3)
 	if err != nil {
 		return err
 	}
@@ -223,11 +223,11 @@ func (w *witness) applyResponse(answer *wire.JourneyAnswer, isAuthor bool) error
 // decodeSteps decodes the timing records that a peer reported for a message. The decoded times are negative
 // offsets from the time of the peer's response. It fails if a record is invalid or the number of records exceeds
 // the limit.
-func decodeSteps(notes []*wire.JourneyNote, limit int) (steps []Step, err error) {
-	if len(notes) > limit {
+func decodeSteps(timings []*wire.JourneyTiming, limit int) (steps []Step, err error) {
+	if len(timings) > limit {
 		return nil, wire.ErrTooLarge
 	}
-	for _, n := range notes {
+	for _, n := range timings {
 		if n.GetWhat() < uint32(Sealed) || n.GetWhat() > uint32(Settled) || n.GetAgeUs() > uint64(maxAge.Microseconds()) {
 			return nil, wire.ErrInvalid
 		}

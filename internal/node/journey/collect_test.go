@@ -219,12 +219,12 @@ func TestNoStepComesBeforeItsCauseOrIsFurtherOffThanItSays(t *testing.T) {
 }
 
 func TestAMemberWhoLiesOrIsSilentSpoilsOnlyItsOwnSteps(t *testing.T) {
-	says := func(notes ...*wire.JourneyNote) func(wire.Exchange) {
-		return func(with wire.Exchange) { _ = with.Send(wire.Marshal(&wire.JourneyAnswer{Notes: notes})) }
+	says := func(timings ...*wire.JourneyTiming) func(wire.Exchange) {
+		return func(with wire.Exchange) { _ = with.Send(wire.Marshal(&wire.JourneyAnswer{Timings: timings})) }
 	}
 	raw := func(b []byte) func(wire.Exchange) { return func(with wire.Exchange) { _ = with.Send(b) } }
-	note := func(what StepKind, age uint64) *wire.JourneyNote {
-		return &wire.JourneyNote{What: uint32(what), AgeUs: age}
+	timing := func(what StepKind, age uint64) *wire.JourneyTiming {
+		return &wire.JourneyTiming{What: uint32(what), AgeUs: age}
 	}
 	for name, lie := range map[string]struct {
 		answer func(wire.Exchange)
@@ -234,12 +234,12 @@ func TestAMemberWhoLiesOrIsSilentSpoilsOnlyItsOwnSteps(t *testing.T) {
 		"a closed stream":        {func(with wire.Exchange) { _ = with.Close() }, demes.GapNoAnswer},
 		"garbage":                {raw([]byte{0xff, 0xff}), demes.GapContradictory},
 		"too much":               {raw(make([]byte, maxMessage+1)), demes.GapContradictory},
-		"many notes":             {says(slices.Repeat([]*wire.JourneyNote{note(Shown, 1)}, 1000)...), demes.GapContradictory},
-		"an unknown step":        {says(note(200, 1)), demes.GapContradictory},
-		"an age without end":     {says(note(Received, math.MaxUint64)), demes.GapContradictory},
-		"sealed for the author":  {says(note(Sealed, 1)), demes.GapContradictory},
-		"shown before it came":   {says(note(Received, 1), note(Shown, 2)), demes.GapContradictory},
-		"before it was sealed":   {says(note(Received, 3600e6)), demes.GapContradictory},
+		"many notes":             {says(slices.Repeat([]*wire.JourneyTiming{timing(Shown, 1)}, 1000)...), demes.GapContradictory},
+		"an unknown step":        {says(timing(200, 1)), demes.GapContradictory},
+		"an age without end":     {says(timing(Received, math.MaxUint64)), demes.GapContradictory},
+		"sealed for the author":  {says(timing(Sealed, 1)), demes.GapContradictory},
+		"shown before it came":   {says(timing(Received, 1), timing(Shown, 2)), demes.GapContradictory},
+		"before it was sealed":   {says(timing(Received, 3600e6)), demes.GapContradictory},
 		"a reason of the future": {func(with wire.Exchange) { _ = Refuse(with, 99) }, demes.GapHidden},
 		"hidden times":           {func(with wire.Exchange) { _ = Refuse(with, wire.JourneyAnswer_HIDDEN) }, demes.GapHidden},
 	} {

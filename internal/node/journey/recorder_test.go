@@ -12,7 +12,7 @@ import (
 
 func deviceOf(n int) demes.DeviceID { return demes.DeviceID{1, byte(n), byte(n >> 8)} }
 
-func TestNotesAreBoundedAndAllocateNothing(t *testing.T) {
+func TestTimingsAreBoundedAndAllocateNothing(t *testing.T) {
 	n, id := NewRecorder(NewClock()), demes.EventID{Device: deviceOf(0)}
 	add := func() {
 		id.Seq++
@@ -80,8 +80,8 @@ func TestAnAccountHasTheFrameThatCountedAndEachAttemptOnce(t *testing.T) {
 	}
 }
 
-// BenchmarkNotes is what a message costs the host of five: it finds the message in five frames, and makes seven notes.
-func BenchmarkNotes(b *testing.B) {
+// BenchmarkTimings is what a message costs the host of five: it finds the message in five frames, and makes seven timings.
+func BenchmarkTimings(b *testing.B) {
 	n, author := NewRecorder(NewClock()), deviceOf(0)
 	hash := make([]byte, 32)
 	body := &wire.EventBody{Chat: hash, Device: author[:], Seq: 7, Prev: hash, Seen: &wire.Head{Hash: hash}, Lamport: 9, SentAtMs: 1, Kind: uint32(demes.KindMessage), PayloadHash: hash, ContentCommit: hash}

@@ -127,7 +127,7 @@ func Serve(with wire.Exchange, q Question, a Report, key ed25519.PrivateKey, clo
 	}
 	defer time.AfterFunc(streamTimeout, func() { _ = with.Close() }).Stop()
 	first := clock.Now()
-	answer.Notes = encodeSteps(own, first)
+	answer.Timings = encodeSteps(own, first)
 	// The follow-up requests are round-trip probes, and a query for the times at which this device sent the message.
 	for round := 1; ; round++ {
 		if err := with.Send(wire.Marshal(answer)); err != nil || round == maxRounds {
@@ -141,7 +141,7 @@ func Serve(with wire.Exchange, q Question, a Report, key ed25519.PrivateKey, clo
 		if err != nil {
 			return err
 		}
-		answer = &wire.JourneyAnswer{Notes: encodeSteps(a.permittedAttempts(q, ask.GetPermits()), first)}
+		answer = &wire.JourneyAnswer{Timings: encodeSteps(a.permittedAttempts(q, ask.GetPermits()), first)}
 		answer.SinceUs = uint64((clock.Now() - first).Microseconds())
 		if len(ask.GetPermits()) > 0 {
 			return with.Send(wire.Marshal(answer))
@@ -169,13 +169,13 @@ func (a Report) permittedAttempts(q Question, permits []*wire.JourneyPermit) (st
 
 // encodeSteps converts a message's timing records to wire form. Each time is encoded as an age relative to now,
 // which reveals neither the device's clock nor its uptime.
-func encodeSteps(steps []Step, now time.Duration) (notes []*wire.JourneyNote) {
+func encodeSteps(steps []Step, now time.Duration) (timings []*wire.JourneyTiming) {
 	for _, s := range steps {
-		note := &wire.JourneyNote{What: uint32(s.What), AgeUs: uint64(max(now-s.At, 0).Microseconds())}
+		timing := &wire.JourneyTiming{What: uint32(s.What), AgeUs: uint64(max(now-s.At, 0).Microseconds())}
 		if !s.Peer.IsZero() {
-			note.Peer = s.Peer[:]
+			timing.Peer = s.Peer[:]
 		}
-		notes = append(notes, note)
+		timings = append(timings, timing)
 	}
-	return notes
+	return timings
 }

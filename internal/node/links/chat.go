@@ -59,7 +59,7 @@ type Change struct {
 	IntervalMs uint32        // its heartbeat interval; 0 if there is no heartbeat update
 	Hosting    *wire.Hosting // whom it follows as host of this chat; nil: nobody
 	Latency    *centrality.Sample
-	Places     []string // the addresses that a keeper advertises; nil if unchanged
+	Addresses  []string // the addresses that a keeper advertises; nil if unchanged
 }
 
 // change holds the dirty flags of one device for one chat. The values themselves are read from the table when the
@@ -258,7 +258,7 @@ func (c *Chat) buildChange(d demes.DeviceID, marks *change) Change {
 		out.Latency = &sample
 	}
 	if c.contacts.Keepers[d] && (marks.connected || marks.found) {
-		out.Places = l.addresses
+		out.Addresses = l.addresses
 	}
 	return out
 }

@@ -291,10 +291,10 @@ func (d *Dialer) setRendezvous(shared map[demes.DeviceID]demes.ChatID) {
 	for _, id := range shared {
 		unique[rendezvousName(id)] = true
 	}
-	places := slices.Sorted(maps.Keys(unique))
-	if !slices.Equal(places, d.rendezvous) {
-		d.rendezvous = places
-		d.network.SetRendezvous(slices.Clone(places))
+	rendezvous := slices.Sorted(maps.Keys(unique))
+	if !slices.Equal(rendezvous, d.rendezvous) {
+		d.rendezvous = rendezvous
+		d.network.SetRendezvous(slices.Clone(rendezvous))
 	}
 }
 

@@ -230,7 +230,7 @@ func TestAChatLearnsWhereItsKeepersAre(t *testing.T) {
 		t.Errorf("a member's address woke the chat")
 	}
 	table.Found(cy, []string{"/ip4/5.0.0.3/tcp/1"})
-	if changes := c.Changes(); len(changes) != 1 || changes[0].Device != cy || strings.Join(changes[0].Places, " ") != "/ip4/5.0.0.3/tcp/1" {
+	if changes := c.Changes(); len(changes) != 1 || changes[0].Device != cy || strings.Join(changes[0].Addresses, " ") != "/ip4/5.0.0.3/tcp/1" {
 		t.Errorf("the chat is told %+v, want where the keeper is", changes)
 	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // An overloaded node sets up its links late. That causes more dials and visits (probes for partitions), whose
-// handshakes add to the load. So it rate-limits both while it lags (spec/log.md#cards).
+// handshakes add to the load. So it rate-limits both while it lags (spec/log.md#adverts).
 const (
 	// maxLag is how long a timer or a frame may wait for its chat before the node counts as overloaded. It is half the
 	// time after which a link without frames causes a visit.

@@ -14,7 +14,7 @@ import (
 func withClosedPhone(t *testing.T, scene func(f *family, laptop *resident, phone lockScreen)) {
 	withFamily(t, func(f *family) {
 		laptop := f.addLaptop(f.cy)
-		scene(f, laptop, f.previewAndClose(f.cy))
+		scene(f, laptop, f.excerptAndClose(f.cy))
 	})
 }
 
@@ -39,13 +39,13 @@ func TestAClosedPhoneIgnoresWhatWasReadElsewhere(t *testing.T) {
 			f.wantPushes(phone.Browser, 2*pushAim, 0, "a message that was read at once")
 		}
 		f.say(f.ana, "one")
-		f.wantCard(phone, f.ana, 1, "one")
+		f.wantNotification(phone, f.ana, 1, "one")
 		afterOne := laptop.view().Position
 		f.say(f.ben, "two")
-		f.wantCard(phone, f.ben, 2, "two")
+		f.wantNotification(phone, f.ben, 2, "two")
 		f.must(laptop.MarkRead(ctx, f.chat, afterOne))
 		f.say(f.ana, "three")
-		f.wantCard(phone, f.ana, 2, "three")
+		f.wantNotification(phone, f.ana, 2, "three")
 	})
 }
 
@@ -84,14 +84,14 @@ func TestAClosedPhoneFollowsAMuteOnAnotherDevice(t *testing.T) {
 		f.come(laptop)
 		f.changeDesk(laptop, demes.DeskChange{Notify: new(demes.NotifyAll)})
 		f.say(f.ana, "wanted")
-		f.wantCard(phone, f.ana, 1, "wanted")
+		f.wantNotification(phone, f.ana, 1, "wanted")
 	})
 }
 
 func TestATimedMuteEndsOnAClosedPhone(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {
-		phone := f.previewAndClose(f.cy)
+		phone := f.excerptAndClose(f.cy)
 		f.come(f.cy)
 		f.changeDesk(f.cy, demes.DeskChange{MutedUntil: new(time.Now().Add(time.Hour))})
 		f.cy.stop()
@@ -99,23 +99,23 @@ func TestATimedMuteEndsOnAClosedPhone(t *testing.T) {
 		f.say(f.ana, "muted")
 		f.wantPushes(phone.Browser, time.Minute, 0, "before the end")
 		f.say(f.ana, "wanted")
-		f.wantCard(phone, f.ana, 1, "wanted")
+		f.wantNotification(phone, f.ana, 1, "wanted")
 	})
 }
 
 func TestAClosedPhoneCountsNoDeletedMessage(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {
-		phone := f.previewAndClose(f.cy)
+		phone := f.excerptAndClose(f.cy)
 		first := f.say(f.ana, "first")
-		f.wantCard(phone, f.ana, 1, "first")
+		f.wantNotification(phone, f.ana, 1, "first")
 		typo := f.say(f.ana, "typo")
 		f.pass(time.Second / 2)
 		f.must(f.ana.DeleteMessage(ctx, f.chat, typo))
 		f.wantPushes(phone.Browser, 2*pushAim, 0, "a message that was deleted at once")
 		f.must(f.ben.DeleteMessage(ctx, f.chat, first)) // as an admin
 		f.say(f.ana, "right")
-		f.wantCard(phone, f.ana, 1, "right")
+		f.wantNotification(phone, f.ana, 1, "right")
 	})
 }
 
@@ -126,9 +126,9 @@ func TestAPushCorrectsTheCountOfAnotherChat(t *testing.T) {
 		f.requireUse(private, f.ben, f.cy)
 		f.must(f.cy.AcceptChat(ctx, private))
 		laptop := f.addLaptop(f.cy)
-		phone := f.previewAndClose(f.cy)
+		phone := f.excerptAndClose(f.cy)
 		id := f.say(f.ana, "read later")
-		f.wantCard(phone, f.ana, 1, "read later")
+		f.wantNotification(phone, f.ana, 1, "read later")
 		f.must(laptop.MarkReadThrough(ctx, f.chat, 0, &id))
 		f.sayIn(f.ben.device, private)
 		f.pass(pushAim)

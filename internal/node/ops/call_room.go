@@ -45,7 +45,7 @@ func (o *CallOps) room(r *runner.Runner, c *chat.Chat) call.Room {
 	if !isLive || c.Facts().Gone() || c.Roster().IsBlocked() {
 		return call.Room{}
 	}
-	room := call.Room{Members: map[demes.DeviceID]call.Member{}, Power: o.cfg.Power(), Quiet: true, Pushed: c.PushNotes().Ringing()}
+	room := call.Room{Members: map[demes.DeviceID]call.Member{}, Power: o.cfg.Power(), Quiet: true, Pushed: c.PushMemos().Ringing()}
 	add := func(d demes.DeviceID, m call.Member) {
 		m.Name, m.Asleep, m.Connected = wire.GetLine(c.Roster().Name(d)), c.Hosts().IsAsleep(d), c.Peers().IsConnected(d)
 		if m.Connected {

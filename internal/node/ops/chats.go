@@ -92,10 +92,10 @@ func (o *ChatOps) WatchChat(ctx context.Context, id demes.ChatID) error {
 	})
 }
 
-// PreviewAuthors returns the devices whose previews this browser may show in a chat, each with the last event that it has
+// ExcerptAuthors returns the devices whose excerpts this browser may show in a chat, each with the last event that it has
 // of them.
-func (o *ChatOps) PreviewAuthors(ctx context.Context, id demes.ChatID) (map[string]uint64, error) {
-	return o.cfg.Chats.Read(ctx, id, func(_ *runner.Runner, c *chat.Chat) (map[string]uint64, error) { return c.PreviewAuthors(), nil })
+func (o *ChatOps) ExcerptAuthors(ctx context.Context, id demes.ChatID) (map[string]uint64, error) {
+	return o.cfg.Chats.Read(ctx, id, func(_ *runner.Runner, c *chat.Chat) (map[string]uint64, error) { return c.ExcerptAuthors(), nil })
 }
 
 // ChatsSharingMailbox returns the titles of the user's other chats whose mailbox is that of a chat at a server. They

@@ -25,7 +25,7 @@ func TestEveryFieldThatCanCarryAPictureIsGuarded(t *testing.T) {
 		"File.id":              "names the content, which has passed Examine",
 		"File.reduced_id":      "names a copy that thumbnail.Make has encoded anew",
 		"File.preview":         "geotag.CleanPicture, or encoded anew by package thumbnail",
-		"LinkPreview.picture":  "geotag.CleanPicture in card.With",
+		"LinkPreview.picture":  "geotag.CleanPicture in linkpreviews.With",
 		"BoardChange.picture":  "encoded anew by picture.Make",
 		"Portrait.picture":     "encoded anew by picture.Make",
 		"AppPart.payload":      "an update of a mini app, which is not examined",

@@ -60,8 +60,8 @@ func (t *contacts) deliverChanges(c *chat.Chat, now demes.Now) bool {
 		if s := l.Latency; s != nil {
 			c.At(now).Hosting().RecordLatency(l.Device, msToMicros(s.P50), msToMicros(s.P95), uint32(s.Loss*1e6), s.Relayed)
 		}
-		if l.Places != nil {
-			c.At(now).Membership().JoinServer().RecordKeeperAddresses(l.Device, l.Places)
+		if l.Addresses != nil {
+			c.At(now).Membership().JoinServer().RecordKeeperAddresses(l.Device, l.Addresses)
 		}
 	}
 	return len(changes) > 0

@@ -87,7 +87,7 @@ func (s *sentFiles) setOwed(b *journal.Batch, event demes.EventID, o owedFiles) 
 	if slices.Equal(o.files, s.owed[event].files) {
 		return
 	}
-	s.noteChange(event)
+	s.recordChange(event)
 	s.owed[event] = o
 	if len(o.files) == 0 {
 		delete(s.owed, event)

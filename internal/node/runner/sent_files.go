@@ -134,7 +134,7 @@ func (s *sentFiles) set(b *journal.Batch, event demes.EventID, files []sentFile)
 	if slices.Equal(files, s.known[event]) {
 		return
 	}
-	s.noteChange(event)
+	s.recordChange(event)
 	s.imports.update(event, files)
 	if len(files) == 0 {
 		delete(s.known, event)
@@ -148,8 +148,8 @@ func (s *sentFiles) set(b *journal.Batch, event demes.EventID, files []sentFile)
 	b.Put = append(b.Put, journal.Put{Key: filePrefix.With(event.String()), Data: encodeFiles(files)})
 }
 
-// noteChange remembers a message's files before their first change in a batch.
-func (s *sentFiles) noteChange(event demes.EventID) {
+// recordChange remembers a message's files before their first change in a batch.
+func (s *sentFiles) recordChange(event demes.EventID) {
 	if _, isNoted := s.changed[event]; !isNoted {
 		s.changed[event] = slices.Concat(s.known[event], s.owed[event].files)
 	}

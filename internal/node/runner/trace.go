@@ -17,9 +17,9 @@ import (
 // recordStep appends a record, such as "sent" or "received", to the timeline of a message's delivery. It also
 // passes the record to the latency metrics.
 func (r *Runner) recordStep(what journey.StepKind, id demes.EventID, peer demes.DeviceID, at time.Time) {
-	note := journey.Record{What: what, Message: id, Peer: peer, At: at}
-	r.traces.Add(note)
-	r.flights.observeStep(r.chat, note)
+	timing := journey.Record{What: what, Message: id, Peer: peer, At: at}
+	r.traces.Add(timing)
+	r.flights.observeStep(r.chat, timing)
 }
 
 // HeldSeq returns the highest sequence number up to which this device has received all of an author's events in

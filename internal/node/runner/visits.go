@@ -27,8 +27,8 @@ const (
 )
 
 // visits detects and heals network partitions. A visit is a short periodic connection to a member who may be in
-// another partition, in which both devices exchange their cards (rank and log position). If the response requires
-// it, the chat restarts from that member's snapshot (spec/log.md#cards).
+// another partition, in which both devices exchange their adverts (rank and log position). If the response requires
+// it, the chat restarts from that member's snapshot (spec/log.md#adverts).
 type visits struct {
 	chats  *Set
 	ctx    context.Context

@@ -63,9 +63,9 @@ func (p *webPart) updatePushBoxes(c *chat.Chat) {
 		return
 	}
 	p.pushBoxesAt = version
-	p.web.SetPushBoxes(p.r.ID, c.PushBoxes(), func(ctx context.Context, box demes.Hash, note []byte) error {
+	p.web.SetPushBoxes(p.r.ID, c.PushBoxes(), func(ctx context.Context, box demes.Hash, memo []byte) error {
 		return p.r.Mutate(ctx, func(c *chat.Chat, now demes.Now) error {
-			c.At(now).HandlePushBox(box, note)
+			c.At(now).HandlePushBox(box, memo)
 			return nil
 		})
 	})

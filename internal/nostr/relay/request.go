@@ -140,7 +140,7 @@ func (f *filter) matches(h header) bool {
 
 func allows[T comparable](list []T, value T) bool { return list == nil || slices.Contains(list, value) }
 
-// verifyNote returns the event as it is stored. now is in Unix seconds.
+// verifyHandover returns the event as it is stored. now is in Unix seconds.
 func verifyNote(e *nip01.Event, now int64) (n note, err error) {
 	if e.Kind != nip01.KindNote {
 		return n, refusal(fmt.Sprintf("blocked: this relay stores only events of kind %d", nip01.KindNote))

@@ -49,11 +49,11 @@ func (k *nodeCache) slot(id krpc.ID) *krpc.Node { return &k.spread[int(id[0])*ma
 // the nodes that failed, and remembers the nodes closest to the target.
 func (k *nodeCache) update(w *walk) {
 	for _, n := range w.nodes {
-		switch place := k.slot(n.ID); {
+		switch slot := k.slot(n.ID); {
 		case n.state == responded && n.rank == trusted:
-			*place = n.Node
-		case n.state == failed && place.At == n.At:
-			*place = krpc.Node{}
+			*slot = n.Node
+		case n.state == failed && slot.At == n.At:
+			*slot = krpc.Node{}
 		}
 	}
 	last := holders{of: w.to}
@@ -110,8 +110,8 @@ func (c *Client) refillKnown(ctx context.Context) {
 	defer c.mu.Unlock()
 	for _, a := range answers {
 		for _, n := range a.nodes(replicas) {
-			if place := c.known.slot(n.ID); a.from.Verified() && n.Verified() && !place.At.IsValid() {
-				*place = n
+			if slot := c.known.slot(n.ID); a.from.Verified() && n.Verified() && !slot.At.IsValid() {
+				*slot = n
 			}
 		}
 	}

@@ -45,8 +45,8 @@ type Members interface {
 	OpenStream(context.Context, network.Conn, protocol.ID) (network.Stream, error)
 	// Announce sends the members this node's addresses, and whether it relays.
 	Announce()
-	// HandleMove is called when this machine has changed networks, or was suspended.
-	HandleMove()
+	// HandleNetworkChange is called when this machine has changed networks, or was suspended.
+	HandleNetworkChange()
 	// HandleNewRelay is called when another member has begun to relay for this node.
 	HandleNewRelay()
 }
@@ -163,7 +163,7 @@ func (r *Reach) Start() (err error) {
 	}
 	r.startMappers()
 	r.spawn(r.drainEvents)
-	r.spawn(func() { address.Watch(r.ctx, time.Now, r.localFingerprint, r.networkChanged, r.HandleMove) })
+	r.spawn(func() { address.Watch(r.ctx, time.Now, r.localFingerprint, r.networkChanged, r.HandleNetworkChange) })
 	r.spawn(r.maintain)
 	return nil
 }
@@ -200,15 +200,15 @@ func (r *Reach) NetworkChanged() {
 	}
 }
 
-// HandleMove restarts NAT traversal after this machine has changed networks or resumed from system sleep. It
+// HandleNetworkChange restarts NAT traversal after this machine has changed networks or resumed from system sleep. It
 // discards the known external addresses, renews the port mappings and relay reservations, and announces the new
 // addresses to the members.
-func (r *Reach) HandleMove() {
+func (r *Reach) HandleNetworkChange() {
 	r.resetExternal()
 	for _, mapper := range r.router.mappers() {
-		mapper.HandleMove()
+		mapper.HandleNetworkChange()
 	}
-	r.members.HandleMove()
+	r.members.HandleNetworkChange()
 	r.members.Announce()
 	r.CheckRelays()
 }

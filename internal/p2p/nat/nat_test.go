@@ -68,7 +68,7 @@ func dial(t *testing.T, world mocknet.Mocknet, from, to *node) network.Conn {
 func (n *node) IsMember(id peer.ID) bool { return id != n.stranger }
 func (n *node) Announce()                { n.announced++ }
 func (n *node) HandleNewRelay()          { n.relaysFound++ }
-func (n *node) HandleMove()              {}
+func (n *node) HandleNetworkChange()     {}
 
 func (n *node) Links() (links []Link) {
 	for _, conn := range n.host.Network().Conns() {
@@ -122,7 +122,7 @@ func TestAnAddressOutsideIsAGuessUntilAMemberComesIn(t *testing.T) {
 	if !open.Relays() || open.announced != 1 {
 		t.Errorf("a member came in: it relays: %v, and said so %d times", open.Relays(), open.announced)
 	}
-	open.Reach.HandleMove()
+	open.Reach.HandleNetworkChange()
 	open.wantAddresses(t, "in another network", atHome)
 }
 

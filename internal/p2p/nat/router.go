@@ -79,7 +79,7 @@ func (r *Reach) handleMappingChange() {
 	}
 	r.spawn(func() {
 		if elsewhere {
-			r.members.HandleMove()
+			r.members.HandleNetworkChange()
 		}
 		r.members.Announce()
 		// Have one member test the new addresses by dialling back.

@@ -245,9 +245,9 @@ func (m *Mapper) release() bool {
 // Wake makes Run re-evaluate immediately whether the mappings are wanted.
 func (m *Mapper) Wake() { signal(m.wake) }
 
-// HandleMove makes the Mapper request its port mappings again, after this machine has changed networks or resumed
+// HandleNetworkChange makes the Mapper request its port mappings again, after this machine has changed networks or resumed
 // from system sleep. The router may then be a different one, or the lease may have expired.
-func (m *Mapper) HandleMove() {
+func (m *Mapper) HandleNetworkChange() {
 	m.mu.Lock()
 	m.moved = true
 	m.mu.Unlock()

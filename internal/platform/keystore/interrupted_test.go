@@ -18,9 +18,9 @@ func leave(t *testing.T, dir, file string, content []byte) {
 func TestAnInterruptedEraseIsFinished(t *testing.T) {
 	t.Parallel() // it waits for the disk
 	for file, c := range map[string]struct {
-		source keystore.KeySource
-		place  keystore.KeyPlace
-		stays  string
+		source  keystore.KeySource
+		storage keystore.KeyStorage
+		stays   string
 	}{
 		"key.locked":   {keystore.Remembered{}, keystore.KeyInFile, "key"},
 		"key.keychain": {keystore.Passphrase{Text: words}, keystore.KeyPassphrase, "key.locked"},
@@ -31,7 +31,7 @@ func TestAnInterruptedEraseIsFinished(t *testing.T) {
 			closeStore(t, s)
 			leave(t, dir, file, make([]byte, 65)) // overwritten, and not yet removed
 			closeStore(t, wantOpens(t, dir, c.source))
-			wantKeyFiles(t, dir, c.place, c.stays)
+			wantKeyFiles(t, dir, c.storage, c.stays)
 		})
 	}
 }

@@ -89,7 +89,7 @@ func wantOpens(t *testing.T, dir string, source keystore.KeySource) *store.Store
 	return s
 }
 
-func wantKeyFiles(t *testing.T, dir string, place keystore.KeyPlace, want ...string) {
+func wantKeyFiles(t *testing.T, dir string, storage keystore.KeyStorage, want ...string) {
 	t.Helper()
 	var got []string
 	entries, err := os.ReadDir(dir)
@@ -109,8 +109,8 @@ func wantKeyFiles(t *testing.T, dir string, place keystore.KeyPlace, want ...str
 	if !slices.Equal(got, want) {
 		t.Errorf("the profile has %q, want %q", got, want)
 	}
-	if is, err := keystore.PlaceOfKey(dir); is != place || err != nil {
-		t.Errorf("the key is in %q, %v; want %q", is, err, place)
+	if is, err := keystore.StorageOfKey(dir); is != storage || err != nil {
+		t.Errorf("the key is in %q, %v; want %q", is, err, storage)
 	}
 }
 
@@ -186,7 +186,7 @@ func TestPassphraseComesAndGoes(t *testing.T) {
 	for name, r := range map[string]*ring{"from the keychain": newRing(), "from a file": {fail: errNoRing}} {
 		t.Run(name, func(t *testing.T) {
 			dir, s := keyed(t, keystore.Remembered{Ring: r})
-			before, _ := s.Key().KeyPlace()
+			before, _ := s.Key().KeyStorage()
 			if err := s.Key().SetPassphrase(words, r); err != nil {
 				t.Fatal(err)
 			}
@@ -216,7 +216,7 @@ func TestPassphraseComesAndGoes(t *testing.T) {
 			if err := s.Key().RemovePassphrase(r, nil); err != nil {
 				t.Fatal(err)
 			}
-			if after, _ := s.Key().KeyPlace(); after != before {
+			if after, _ := s.Key().KeyStorage(); after != before {
 				t.Errorf("the key is in %s, it was in %s", after, before)
 			}
 			wantProblem(t, s.Key().CheckPassphrase(words), demes.CodeNoPassphrase, "no passphrase")

@@ -14,8 +14,8 @@ type Lock struct {
 
 // HasPassphrase reports whether the profile has a passphrase.
 func (l Lock) HasPassphrase() (bool, error) {
-	place, err := l.Key.KeyPlace()
-	return place == KeyPassphrase, err
+	storage, err := l.Key.KeyStorage()
+	return storage == KeyPassphrase, err
 }
 
 // Protect sets a passphrase, unless the profile has one.

@@ -21,8 +21,8 @@ type Key struct {
 // NewKey returns the key that a KeySource has handed out for the profile in dir.
 func NewKey(dir string, secret []byte) *Key { return &Key{dir: dir, secret: secret} }
 
-// KeyPlace is where the key is kept.
-func (k *Key) KeyPlace() (KeyPlace, error) { return PlaceOfKey(k.dir) }
+// KeyStorage is where the key is kept.
+func (k *Key) KeyStorage() (KeyStorage, error) { return StorageOfKey(k.dir) }
 
 // CheckPassphrase checks the passphrase of the profile; it takes a moment on
 // purpose. Without one it is demes.CodeNoPassphrase.
@@ -65,7 +65,7 @@ func (k *Key) SetPassphrase(text string, ring Ring) error {
 func (k *Key) RemovePassphrase(ring Ring, fallback func(error)) error {
 	k.moving.Lock()
 	defer k.moving.Unlock()
-	if place, err := k.KeyPlace(); err != nil || place != KeyPassphrase {
+	if storage, err := k.KeyStorage(); err != nil || storage != KeyPassphrase {
 		return errors.Join(err, noPassphraseUnless(err))
 	}
 	err := Keychain{ring}.storeNameFirst(k.dir, k.secret)
@@ -92,11 +92,11 @@ func noPassphraseUnless(err error) error {
 func (k *Key) MoveToKeychain(ring Ring) error {
 	k.moving.Lock()
 	defer k.moving.Unlock()
-	place, err := k.KeyPlace()
-	if err != nil || place == KeyKeychain {
+	storage, err := k.KeyStorage()
+	if err != nil || storage == KeyKeychain {
 		return err
 	}
-	if place == KeyPassphrase {
+	if storage == KeyPassphrase {
 		return demes.Problem(demes.CodeNotAllowed, "The key of this profile is protected by a passphrase", "To use the keychain instead, first remove the passphrase: demes node passphrase remove")
 	}
 	if err := (Keychain{ring}).store(k.dir, k.secret); err != nil {

@@ -49,7 +49,7 @@ func parsePrefix(text string) (netip.Prefix, error) {
 	return netip.ParsePrefix(addr + "/" + bits)
 }
 
-// placeOf tells networks apart. Two of them can give a phone the same address.
-func placeOf(id string, n netinfo.Network) string {
+// networkID tells networks apart. Two of them can give a phone the same address.
+func networkID(id string, n netinfo.Network) string {
 	return fmt.Sprint(id, slices.SortedFunc(slices.Values(n.Addresses), netip.Prefix.Compare))
 }

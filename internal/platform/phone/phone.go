@@ -51,11 +51,11 @@ type Shell struct {
 
 // state is what the shell has last reported.
 type state struct {
-	hiddenAt time.Time // zero while the page is visible
-	charging bool
-	calling  bool // the page has the microphone
-	alarms   int
-	place    string // differs from network to network
+	hiddenAt   time.Time // zero while the page is visible
+	charging   bool
+	calling    bool // the page has the microphone
+	alarms     int
+	networkKey string // differs from network to network
 }
 
 // Connect starts to read the shell's lines. It goes on until the input ends.
@@ -78,7 +78,7 @@ func (s *Shell) handleLine(word string, values url.Values) {
 	case "network":
 		network := networkOf(values, s.log)
 		netinfo.Override(&network)
-		s.change(func(now *state) { now.place = placeOf(values.Get("id"), network) })
+		s.change(func(now *state) { now.networkKey = networkID(values.Get("id"), network) })
 		signal(s.located)
 	case "page":
 		s.change(func(now *state) {

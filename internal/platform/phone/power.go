@@ -23,10 +23,10 @@ type Node interface {
 // can be attended at a time.
 func (s *Shell) Attend(ctx context.Context, node Node) {
 	var last demes.Power
-	for place, alarms := "", 0; ; { // the first call tells the node that it need not look for itself
+	for networkKey, alarms := "", 0; ; { // the first call tells the node that it need not look for itself
 		now := s.current()
-		if now.place != place {
-			place = now.place
+		if now.networkKey != networkKey {
+			networkKey = now.networkKey
 			node.NetworkChanged()
 		}
 		if now.alarms != alarms {

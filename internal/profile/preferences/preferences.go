@@ -44,12 +44,12 @@ type Preferences struct {
 
 // stamps hold the time of the last change of each field.
 type stamps struct {
-	Draft  Stamp `json:"draft,omitempty"`
-	Notify Stamp `json:"notify,omitempty"`
-	Muted  Stamp `json:"muted,omitempty"`
-	Place  Stamp `json:"place,omitempty"` // pinned and archived
-	Unread Stamp `json:"unread,omitempty"`
-	Folder Stamp `json:"folder,omitempty"`
+	Draft   Stamp `json:"draft,omitempty"`
+	Notify  Stamp `json:"notify,omitempty"`
+	Muted   Stamp `json:"muted,omitempty"`
+	Listing Stamp `json:"place,omitempty"` // pinned and archived
+	Unread  Stamp `json:"unread,omitempty"`
+	Folder  Stamp `json:"folder,omitempty"`
 
 	PastName   Stamp `json:"past_name,omitempty"`
 	AdminAsked Stamp `json:"admin_asked,omitempty"`
@@ -82,8 +82,8 @@ func put[T comparable](value, next *T, at *Stamp, now Stamp) {
 	}
 }
 
-// place is where a chat is in the list.
-type place struct{ pinned, archived bool }
+// listing is where a chat is in the list.
+type listing struct{ pinned, archived bool }
 
 // With returns the preferences after applying a change at the time now.
 func (d Preferences) With(change demes.DeskChange, now Stamp) Preferences {
@@ -96,14 +96,14 @@ func (d Preferences) With(change demes.DeskChange, now Stamp) Preferences {
 	if change.MutedUntil != nil {
 		put(&d.MutedUntil, new(change.MutedUntil.UTC()), &d.At.Muted, now)
 	}
-	old := place{d.Pinned, d.Archived}
-	next := place{*cmp.Or(change.Pinned, &old.pinned), *cmp.Or(change.Archived, &old.archived)}
+	old := listing{d.Pinned, d.Archived}
+	next := listing{*cmp.Or(change.Pinned, &old.pinned), *cmp.Or(change.Archived, &old.archived)}
 	if change.Pinned != nil && next.pinned {
 		next.archived = false
 	} else if next.archived {
 		next.pinned = false
 	}
-	put(&old, &next, &d.At.Place, now)
+	put(&old, &next, &d.At.Listing, now)
 	d.Pinned, d.Archived = old.pinned, old.archived
 	return d
 }
@@ -112,7 +112,7 @@ func (d Preferences) With(change demes.DeskChange, now Stamp) Preferences {
 // synchronised to the other devices.
 func (d Preferences) Stamped(earliest Stamp) Preferences {
 	for at, set := range map[*Stamp]bool{
-		&d.At.Draft: d.Draft != "", &d.At.Notify: d.Notify != "", &d.At.Muted: !d.MutedUntil.IsZero(), &d.At.Place: d.Pinned || d.Archived,
+		&d.At.Draft: d.Draft != "", &d.At.Notify: d.Notify != "", &d.At.Muted: !d.MutedUntil.IsZero(), &d.At.Listing: d.Pinned || d.Archived,
 	} {
 		if set && *at == 0 {
 			*at = earliest.After(0)
@@ -138,7 +138,7 @@ func (d Preferences) Inheriting(old Preferences) Preferences {
 	if isOpen(&d.At.Muted, old.At.Muted) {
 		d.MutedUntil = old.MutedUntil
 	}
-	if isOpen(&d.At.Place, old.At.Place) {
+	if isOpen(&d.At.Listing, old.At.Listing) {
 		d.Pinned, d.Archived = old.Pinned, old.Archived
 	}
 	if isOpen(&d.At.Folder, old.At.Folder) {
@@ -161,8 +161,8 @@ func (d Preferences) Merged(other Preferences) Preferences {
 	if other.At.Muted > d.At.Muted {
 		d.MutedUntil, d.At.Muted = other.MutedUntil, other.At.Muted
 	}
-	if other.At.Place > d.At.Place {
-		d.Pinned, d.Archived, d.At.Place = other.Pinned, other.Archived, other.At.Place
+	if other.At.Listing > d.At.Listing {
+		d.Pinned, d.Archived, d.At.Listing = other.Pinned, other.Archived, other.At.Listing
 	}
 	if other.At.Unread > d.At.Unread {
 		d.MarkedUnread, d.At.Unread = other.MarkedUnread, other.At.Unread
@@ -234,7 +234,7 @@ func (v Version) Hash() demes.Hash {
 
 // Version returns the version of the preferences, which is derived from their stamps.
 func (d Preferences) Version() Version {
-	all := []Stamp{d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread}
+	all := []Stamp{d.At.Notify, d.At.Muted, d.At.Listing, d.At.Unread}
 	for _, id := range slices.Sorted(maps.Keys(d.Stars)) {
 		all = append(all, d.Stars[id].At)
 	}
@@ -278,7 +278,7 @@ func (d Preferences) Check() error {
 		return errors.New("a name or a scheduled message is beyond the limits")
 	case !slices.Contains(levels, d.Notify) || d.Pinned && d.Archived:
 		return errors.New("an unknown level or place")
-	case max(d.At.Draft, d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread, d.At.Folder, d.At.PastName, d.At.AdminAsked) > maxStamp:
+	case max(d.At.Draft, d.At.Notify, d.At.Muted, d.At.Listing, d.At.Unread, d.At.Folder, d.At.PastName, d.At.AdminAsked) > maxStamp:
 		return errors.New("a stamp is out of range")
 	}
 	for text, s := range d.Stars {

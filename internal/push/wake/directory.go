@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/push"
 )
 
-// maxCorrections bounds the corrections in a push, which also has to fit a preview.
+// maxCorrections bounds the corrections in a push, which also has to fit an excerpt.
 const maxCorrections = 10
 
 // directory lets each chat of a server use the subscriptions and counts of the others, and sums up

@@ -52,8 +52,8 @@ func (s *Service) send(wake push.Wake) push.Result {
 	s.slots <- struct{}{}
 	defer func() { <-s.slots }()
 	to, began := wake.Subscription, time.Now()
-	body, _ := json.Marshal(wake.Card) // never fails
-	err := s.cfg.Pusher.Wake(s.ctx, to.GetEndpoint(), to.GetKey(), to.GetP256Dh(), to.GetAuth(), wake.Card.Chat, body)
+	body, _ := json.Marshal(wake.Notification) // never fails
+	err := s.cfg.Pusher.Wake(s.ctx, to.GetEndpoint(), to.GetKey(), to.GetP256Dh(), to.GetAuth(), wake.Notification.Chat, body)
 	if err == nil {
 		s.lastDuration.Store(int64(min(time.Since(began), closeTimeout)))
 		return push.Result{IsAccepted: true}

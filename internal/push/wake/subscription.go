@@ -23,7 +23,7 @@ func (s *Service) Subscription() (demes.WakeView, error) {
 		return demes.WakeView{}, err
 	}
 	now := s.current()
-	return demes.WakeView{On: now.On, Subscribed: now.isSubscribed(), Key: now.PublicKey, Previews: now.Previews, PreviewKey: now.previewKey()}, nil
+	return demes.WakeView{On: now.On, Subscribed: now.isSubscribed(), Key: now.PublicKey, Previews: now.Excerpts, PreviewKey: now.excerptKey()}, nil
 }
 
 // Subscribe asks the servers of all chats to wake this browser at an endpoint. p256dh and auth are the browser's keys
@@ -53,7 +53,7 @@ func (s *Service) Unsubscribe() error {
 		return err
 	}
 	return s.update(func(next *state) error {
-		next.On, next.PreviewKey = false, nil
+		next.On, next.ExcerptKey = false, nil
 		return replaceKey(next)
 	})
 }

@@ -38,11 +38,11 @@ func (s *Service) claimTest(c *chat.Chat) bool {
 	if s.test.until == 0 || s.cfg.Now().Mono > s.test.until {
 		return false
 	}
-	server := c.PushNotes().Tester()
+	server := c.PushMemos().Tester()
 	if server.IsZero() || slices.Contains(s.test.asked, server) {
 		return false
 	}
 	s.test.asked = append(s.test.asked, server)
-	c.PushNotes().RequestTest()
+	c.PushMemos().RequestTest()
 	return true
 }

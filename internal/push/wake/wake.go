@@ -3,7 +3,7 @@
 // Package chat/push carries the subscriptions, and decides whom to wake. Service does the rest, in three roles:
 //
 //   - In a browser, it stores the subscription and the user's choices, and tells each chat which pushes it wants.
-//   - On an author's device, it seals the preview of a message, which only the readers' browsers can open.
+//   - On an author's device, it seals the excerpt of a message, which only the readers' browsers can open.
 //   - On a server, it sends the pushes, and shares subscriptions and counts between the chats.
 package wake
 
@@ -74,8 +74,8 @@ type state struct {
 	// Servers has those that got the key through a chat that the user has accepted.
 	Servers []demes.DeviceID `json:"servers,omitempty"`
 
-	Previews   demes.PreviewChoice `json:"previews,omitempty"`
-	PreviewKey []byte              `json:"preview_key,omitempty"` // signed and encoded
+	Excerpts   demes.PreviewChoice `json:"previews,omitempty"`
+	ExcerptKey []byte              `json:"preview_key,omitempty"` // signed and encoded
 }
 
 // Service is a node's part in waking browsers. It is safe for concurrent use.
@@ -177,7 +177,7 @@ func (s *Service) Prepare(c *chat.Chat, mute push.Mute) {
 // Update sends the pushes that a chat asks for, and replaces a subscription that is of no more use. The chat's
 // goroutine calls it after each iteration of its event loop.
 func (s *Service) Update(c *chat.Chat) {
-	if c.PushNotes().MustResubscribe() && s.current().isSubscribed() {
+	if c.PushMemos().MustResubscribe() && s.current().isSubscribed() {
 		s.warnUnlessRenewed(s.update(prepareNextKey))
 	}
 	if s.cfg.Pusher == nil || !c.Facts().IsKeeper() {
@@ -186,7 +186,7 @@ func (s *Service) Update(c *chat.Chat) {
 	s.directory.update(c)
 	for _, wake := range c.Pushes().DrainWakes() {
 		id := c.Facts().ChatID()
-		wake.Card.Corrections = s.directory.corrections(wake.To, id)
+		wake.Notification.Corrections = s.directory.corrections(wake.To, id)
 		s.pushes.Go(func() { s.push(id, wake) })
 	}
 }

@@ -26,7 +26,7 @@ func (now state) subscription() *wire.Subscription {
 // Resubscribe gives a chat this browser's current subscription and the user's mute, and reports whether either has
 // changed. The page may be closed right after a mute, so the chat's goroutine also calls it before it rests.
 func (s *Service) Resubscribe(c *chat.Chat, mute push.Mute) bool {
-	now, pusher := s.current(), c.PushNotes().Pusher()
+	now, pusher := s.current(), c.PushMemos().Pusher()
 	own, isKnown := now.subscription(), slices.Contains(now.Servers, pusher)
 	var wish push.Wish
 	switch {
@@ -47,9 +47,9 @@ func (s *Service) Resubscribe(c *chat.Chat, mute push.Mute) bool {
 	}
 	wish.IsOutdated = now.NextKey != nil
 	if wish.Subscription != nil && !wish.AwaitsFirst {
-		wish.PreviewKey = now.PreviewKey // also for a muted or blocked chat, or its members could tell
+		wish.ExcerptKey = now.ExcerptKey // also for a muted or blocked chat, or its members could tell
 	}
-	hasNewWish := c.PushNotes().SetWish(wish)
+	hasNewWish := c.PushMemos().SetWish(wish)
 	return s.claimTest(c) || hasNewWish
 }
 
@@ -65,17 +65,17 @@ func (s *Service) addServer(d demes.DeviceID) {
 	})
 }
 
-// GuestNote returns what a joining browser tells the chat's server. isOffered means that somebody else has begun the join.
-func (s *Service) GuestNote(id demes.ChatID, keeper demes.DeviceID, isOffered bool) *wire.PushNote {
+// GuestMemo returns what a joining browser tells the chat's server. isOffered means that somebody else has begun the join.
+func (s *Service) GuestMemo(id demes.ChatID, keeper demes.DeviceID, isOffered bool) *wire.PushMemo {
 	now := s.current()
 	own := now.subscription()
 	if own == nil {
-		return &wire.PushNote{}
+		return &wire.PushMemo{}
 	}
 	if isOffered && (!slices.Contains(now.Servers, keeper) || s.cfg.IsFromStranger(id)) {
-		return &wire.PushNote{}
+		return &wire.PushMemo{}
 	}
-	return &wire.PushNote{Subscription: wire.Marshal(own), Limited: isOffered}
+	return &wire.PushMemo{Subscription: wire.Marshal(own), Limited: isOffered}
 }
 
 // Changed returns a channel that the next Notify closes.

@@ -45,9 +45,9 @@ func TestAnOfferedJoinGivesTheSubscriptionOnlyToAKnownServerForAKnownPerson(t *t
 		{"a friend's offer with another server", friendsChat, unknown, true, false},
 		{"a stranger's offer", strangersChat, known, true, false},
 	} {
-		note := b.GuestNote(c.chat, c.server, c.isOffered)
-		if got := note.Subscription != nil; got != c.want || note.Limited != (c.want && c.isOffered) {
-			t.Errorf("%s: the note has a subscription: %t, and is limited: %t", c.name, got, note.Limited)
+		memo := b.GuestMemo(c.chat, c.server, c.isOffered)
+		if got := memo.Subscription != nil; got != c.want || memo.Limited != (c.want && c.isOffered) {
+			t.Errorf("%s: the note has a subscription: %t, and is limited: %t", c.name, got, memo.Limited)
 		}
 	}
 }

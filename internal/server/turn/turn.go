@@ -1,4 +1,4 @@
-// Package turn relays the pairs of a call, as a TURN server (RFC 8656; spec/server.md#calls).
+// Package turn relays the pairs of a call, as a TURN server (RFC 8656; spec/server.md#the-relay-for-calls).
 //
 // Its relay addresses exist only in memory, in one table for each chat. So it needs one port, and passes packets only
 // between the devices of one chat: it has no socket with which to reach anything else.

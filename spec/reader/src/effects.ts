@@ -63,7 +63,7 @@ function revoke(s: State, author: Member, payload: Hex) {
 }
 
 function keeper(s: State, author: Member, payload: Hex) {
-  const { add, remove, moved } = decode("KeeperChange", payload)
+  const { add, remove, new_addresses } = decode("KeeperChange", payload)
   if (add) {
     const request = checkRequest(add, s.chat)
     const { cert, name, addresses } = request
@@ -75,11 +75,11 @@ function keeper(s: State, author: Member, payload: Hex) {
     s.keepers.push({ device, cert, name, addresses, since_index: s.index, by: inviter.cert.account })
     return
   }
-  const target = find(s.keepers, moved?.device ?? remove ?? "")
+  const target = find(s.keepers, new_addresses?.device ?? remove ?? "")
   need(target, "no such keeper")
-  if (moved) {
-    need(moved.addresses.length > 0 && validAddresses(moved.addresses), "bad addresses")
-    target.addresses = moved.addresses
+  if (new_addresses) {
+    need(new_addresses.addresses.length > 0 && validAddresses(new_addresses.addresses), "bad addresses")
+    target.addresses = new_addresses.addresses
     return
   }
   need(author.role > MEMBER || target.by === author.cert.account, "another person's keeper")

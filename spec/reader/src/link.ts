@@ -15,9 +15,9 @@ function ipText(ip: Buffer): string {
   return new URL(`http://[${groups}]`).hostname.slice(1, -1)
 }
 
-export function addressesOf(places: Hex): string[] {
+export function addressesOf(packed: Hex): string[] {
   const addresses: string[] = []
-  for (let rest = bytes(places); rest.length > 0; ) {
+  for (let rest = bytes(packed); rest.length > 0; ) {
     const flags = rest.readUInt8(0)
     const v6 = flags & IPV6
     const portAt = 1 + (flags & LOOPBACK ? 0 : v6 ? 16 : 4)
@@ -42,7 +42,7 @@ function isLinkField(encoded: Hex): boolean {
   }
 }
 
-/** Reads the invite link in a text. The addresses of each contact begin with those of its places. */
+/** Reads the invite link in a text. The addresses of each contact begin with its packed ones. */
 export function readLink(text: string): Link & { invite_key: Hex } {
   const data = /demes:\/\/join#([\w-]+)/.exec(text.replace(/\p{White_Space}/gu, ""))?.[1]
   need(data, "not an invite link")
@@ -55,7 +55,7 @@ export function readLink(text: string): Link & { invite_key: Hex } {
   need(size(link.secret) === 16 && link.contacts.length > 0, "the link lacks a secret or a contact")
   return {
     ...link,
-    contacts: link.contacts.map((c) => ({ ...c, addresses: [...addressesOf(c.places), ...c.addresses] })),
+    contacts: link.contacts.map((c) => ({ ...c, addresses: [...addressesOf(c.packed_addresses), ...c.addresses] })),
     invite_key: publicKey(inviteSeed(link.secret, link.chat)),
   }
 }

@@ -27,7 +27,7 @@ export interface JoinBody {
   chat: Hex; invite_key: Hex; cert?: DeviceCert; name: string; key_package_hash: Hex
   not_after_ms: bigint; addresses: string[]; replaces: Hex; keeper: boolean
 }
-export interface KeeperChange { add?: JoinRequest; remove?: Hex; moved?: { device: Hex; addresses: string[] } }
+export interface KeeperChange { add?: JoinRequest; remove?: Hex; new_addresses?: { device: Hex; addresses: string[] } }
 export interface Settings { admins_invite: boolean; disappear_after_ms: bigint; copies: number }
 
 export interface Instant { ms: bigint; index: bigint }
@@ -50,7 +50,7 @@ export interface State {
   group: Hex; settings: Settings; refreshed?: Instant; keepers: Keeper[]; rules: number; history?: HistoryChoice
 }
 
-export interface Contact { device: Hex; addresses: string[]; name: string; places: Hex; keeper: boolean; relays: string[] }
+export interface Contact { device: Hex; addresses: string[]; name: string; packed_addresses: Hex; keeper: boolean; relays: string[] }
 export interface Link { chat: Hex; account: Hex; secret: Hex; contacts: Contact[]; not_after_ms: bigint; suite: number; server_tag: string }
 
 export interface Messages {

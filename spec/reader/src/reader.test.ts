@@ -98,7 +98,7 @@ describe("the link of the recorded chat", () => {
     assert.equal(log.state?.members.at(-1)?.device, joiner)
   })
 
-  test("has places before its other addresses", () => {
+  test("has packed addresses before the others", () => {
     assert.deepEqual(link.contacts[0]?.addresses, ["/ip4/192.0.2.1/udp/4001/quic-v1", "/ip4/192.0.2.1/tcp/4001", "/dns/example.org/tcp/4001"])
   })
 
@@ -109,9 +109,9 @@ describe("the link of the recorded chat", () => {
   test("is refused if it is cut short", () => assert.throws(() => readLink(text.slice(0, -8)), Broken))
 })
 
-test("places with IPv6, loopback and a short end", () => {
-  const places = ["05" + "20010db8" + "00".repeat(11) + "01" + "0050", "0a0051", "0e0052", "010a00"]
-  assert.deepEqual(addressesOf(places.join("")), ["/ip6/2001:db8::1/udp/80/quic-v1", "/ip4/127.0.0.1/tcp/81", "/ip6/::1/tcp/82"])
+test("packed addresses with IPv6, loopback and a short end", () => {
+  const packed = ["05" + "20010db8" + "00".repeat(11) + "01" + "0050", "0a0051", "0e0052", "010a00"]
+  assert.deepEqual(addressesOf(packed.join("")), ["/ip6/2001:db8::1/udp/80/quic-v1", "/ip4/127.0.0.1/tcp/81", "/ip6/::1/tcp/82"])
 })
 
 test("signatures follow ZIP 215", () => {

@@ -9,7 +9,7 @@ import { AppNotice } from './AppNotice'
 import { Bridge } from './bridge'
 import { appName } from './name'
 import type { Notice } from './notice'
-import { hasNames, placeIn, rootOf } from './places'
+import { hasNames, placeIn, rootOf } from './addresses'
 import { useAnswer } from './useAnswer'
 
 export interface Closable {

@@ -15,7 +15,7 @@ import { AppFrame } from './AppFrame'
 import { Bridge, type Chat } from './bridge'
 import { closesNetwork } from './closed'
 import { appName } from './name'
-import { placeIn } from './places'
+import { placeIn } from './addresses'
 
 const at = (address: string) => vi.stubGlobal('location', new URL(address))
 

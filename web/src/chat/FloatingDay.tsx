@@ -1,7 +1,7 @@
 import { type RefObject, useEffect, useRef, useState } from 'react'
 import type { Row } from '../state/timeline'
 import { dayName } from '../text/time'
-import { belowOf, firstVisible } from './places'
+import { belowOf, firstVisible } from './measures'
 
 /** The day stays for this long after the list has come to rest. */
 const SHOWN_MS = 1_500

@@ -4,7 +4,7 @@ import { useToggleStar } from '../stars/Star'
 import { hasContent, type Rights } from '../state/rights'
 import { useOpenThread } from '../threads/Replies'
 import type { MessageAction } from './MessageRow'
-import { lastVisible } from './places'
+import { lastVisible } from './measures'
 import type { useMessageActions } from './useMessageActions'
 import { keyName } from '../ui/shortcut'
 

@@ -1,5 +1,5 @@
 import { type RefObject, useCallback, useLayoutEffect, useRef } from 'react'
-import { messagesAt } from './places'
+import { messagesAt } from './measures'
 
 /** Browsers that keep the visible messages in place by themselves do it better: they do not interrupt the scrolling. */
 const keepsPlace = () => CSS.supports('overflow-anchor', 'auto')

@@ -5,7 +5,7 @@
 import { type MouseEvent, type RefObject, useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import { firstShown, ROWS_STEP, spanFrom, topAt } from '../state/span'
 import type { Row } from '../state/timeline'
-import { belowOf, firstVisible, lastVisible, type Measures, measure, whatMoved } from './places'
+import { belowOf, firstVisible, lastVisible, type Measures, measure, whatMoved } from './measures'
 import { usePlace } from './usePlace'
 import { useResizes } from './useResizes'
 

@@ -10,7 +10,7 @@ import { displayName, displayNames } from '../text/namesakes'
 import { isWebapp } from '../webapp/site'
 import { t, currentDirection, currentLanguage, inSentence } from '../words/words'
 import { describeQuote, type Translate } from './quote'
-import { showCard } from './showCard'
+import { showNotification } from './showNotification'
 
 type Note = NonNullable<Extract<LiveEvent, { type: 'notify' }>['detail']>
 
@@ -64,7 +64,7 @@ const shown = new Map<string, { close(): void }>()
 async function showByWorker({ chat, title }: ChatNotification, options: NotificationOptions): Promise<void> {
   const registration = await navigator.serviceWorker.getRegistration()
   if (registration === undefined) throw new Error('there is no service worker')
-  const showing = showCard(registration, title, options, chat)
+  const showing = showNotification(registration, title, options, chat)
   shown.set(chat, { close: () => void showing.then(() => closeByTag(chat)).catch(() => undefined) })
   await showing
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Message } from '../api/types'
-import { whatMoved } from '../chat/places'
+import { whatMoved } from '../chat/measures'
 import { after, chat, live, loaded, message, roomOf, settled, who } from '../testing/samples'
 import { isUnreadAbove, readUpTo } from './reading'
 import type { Action } from './state'

@@ -1,6 +1,6 @@
 import { type ReactNode, useSyncExternalStore } from 'react'
 import { useRequest } from '../account/useRequest'
-import { PreviewQuestion } from '../cards/PreviewChoice'
+import { ExcerptQuestion } from '../push/ExcerptChoice'
 import { useSession, useStore } from '../state/context'
 import type { State } from '../state/state'
 import { storedAnswers } from '../state/storage'
@@ -97,6 +97,6 @@ export function WakeHint({ isInChat = false, children }: { isInChat?: boolean; c
   if (state !== null && describeTrouble(state) !== null && isTroubleShown) return <Trouble state={state} onDismiss={dismissTrouble} />
   if (isUnwoken && isWarned) return <Unwoken onDismiss={answerWarning} />
   if (canTurnOn && isOffered && isShared) return unlessIgnored(<Offer onAnswer={answerOffer} />)
-  if (canPreview && wake !== null && wake.previews === undefined) return unlessIgnored(<PreviewQuestion />)
+  if (canPreview && wake !== null && wake.previews === undefined) return unlessIgnored(<ExcerptQuestion />)
   return children
 }

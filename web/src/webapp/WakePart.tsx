@@ -1,6 +1,6 @@
 import { useId } from 'react'
 import { useRequest } from '../account/useRequest'
-import { PreviewSwitch } from '../cards/PreviewChoice'
+import { ExcerptSwitch } from '../push/ExcerptChoice'
 import { needsHomeScreen } from '../installed/homeScreen'
 import { canPush } from '../installed/push'
 import { useSession, useStore } from '../state/context'
@@ -34,7 +34,7 @@ function Switch() {
       {on && hasServer && (
         <>
           <div className="account-buttons"><Button aria-busy={state.kind === 'testing'} onClick={() => busy || void change(true)}>{t('Send a test')}</Button></div>
-          {!isTextHidden && <PreviewSwitch wake={wake} />}
+          {!isTextHidden && <ExcerptSwitch wake={wake} />}
         </>
       )}
     </div>

@@ -39,7 +39,7 @@ export function findInvitation(text: string): Invitation | null {
   return { link: LINK_PREFIX + whole.base64url, chat: first.chat, inviter: first.inviter, problem: first.relays.length > 0 ? null : 'no mailbox' }
 }
 
-/** Reports whether all relays of a link are at its chat's own server, so that joining needs no consent to public relays (spec/server.md#consent). */
+/** Reports whether all relays of a link are at its chat's own server, so that joining needs no consent to public relays (spec/server.md#known-servers). */
 export function namesOnlyServer(link: string): boolean {
   const relays = readings(link).flatMap(contentsIn).flatMap((content) => (content?.namesKeeper === true ? content.relays : []))
   return relays.length > 0 && relays.every(hasServerTag)

@@ -2,7 +2,7 @@
 import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
 import type { Wake } from '../api/types'
-import { closeReadCards, DirectoryWriter } from '../cards/sync'
+import { closeReadNotifications, DirectoryWriter } from '../push/sync'
 import { canPush } from '../installed/push'
 import { canHaveWorker, followClicks } from '../installed/registration'
 import { subscribeWith } from '../installed/subscription'
@@ -88,9 +88,9 @@ const occasionIn = ({ rooms }: State) => Object.values(rooms).map(({ chat }) => 
 /** The tag of the notifications that name no chat. */
 const CHATLESS_TAG = 'demes'
 
-const closeCard = (tag: string) => void closeByTag(tag).catch(() => undefined) // the user can dismiss it
+const closeNotification = (tag: string) => void closeByTag(tag).catch(() => undefined) // the user can dismiss it
 
-/** Keeps what the service worker needs for cards current. Changes that come during a write share the next one. */
+/** Keeps what the service worker needs for notifications current. Changes that come during a write share the next one. */
 function keepDirectoryCurrent({ api, store }: Session): void {
   const writer = new DirectoryWriter(api)
   let last = Promise.resolve()
@@ -120,13 +120,13 @@ function keepDirectoryCurrent({ api, store }: Session): void {
   onLanguageChange(queueReload)
 }
 
-/** Renews the subscription when the node needs that, and whenever the page comes into view. Keeps the cards current. */
+/** Renews the subscription when the node needs that, and whenever the page comes into view. Keeps the notifications current. */
 export function keepWakeCurrent(session: Session): void {
   const { api, store } = session
   if (!canHaveWorker()) return
   followClicks(store)
   keepDirectoryCurrent(session)
-  closeReadCards(store, closeCard)
+  closeReadNotifications(store, closeNotification)
   const wantedChat = new URLSearchParams(location.hash.slice(1)).get('chat') // a click has opened this page
   if (wantedChat !== null) store.dispatch({ type: 'lasting', change: { wantedChat } })
   let last: Promise<void> = Promise.resolve()
@@ -142,7 +142,7 @@ export function keepWakeCurrent(session: Session): void {
   const onVisible = () => {
     if (document.hidden) return
     renew()
-    closeCard(CHATLESS_TAG)
+    closeNotification(CHATLESS_TAG)
   }
   document.addEventListener('visibilitychange', onVisible)
   onVisible()

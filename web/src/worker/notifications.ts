@@ -1,5 +1,5 @@
 /** Shows a push as a notification, and opens the page when that is clicked. */
-import { setBadge, showCard } from '../notifications/showCard'
+import { setBadge, showNotification } from '../notifications/showNotification'
 import type { Pushed } from './pushed'
 import { directionOf, say } from './words'
 
@@ -8,10 +8,10 @@ declare const self: ServiceWorkerGlobalScope
 /** Shows something for every push, even one that cannot be read: Safari ends a subscription whose pushes show nothing. */
 export async function showPush({ chat, title, body, lang, silent, badge, sentAt, read = [] }: Pushed): Promise<void> {
   const options = { body: body ?? say('You have new messages.'), tag: chat ?? 'demes', renotify: silent !== true, silent, lang, timestamp: sentAt }
-  await showCard(self.registration, title || 'DeMes', { ...options, dir: directionOf(lang) === 'rtl' ? 'rtl' : 'auto' }, chat)
+  await showNotification(self.registration, title || 'DeMes', { ...options, dir: directionOf(lang) === 'rtl' ? 'rtl' : 'auto' }, chat)
   if (badge !== undefined) await setBadge(badge)
   const shown = read.length === 0 ? [] : await self.registration.getNotifications().catch(() => [])
-  for (const card of shown.filter(({ tag }) => read.includes(tag))) card.close()
+  for (const notification of shown.filter(({ tag }) => read.includes(tag))) notification.close()
 }
 
 /** Shows a chat in the page that is open, or else in a new one. */

@@ -2,7 +2,7 @@
  * The page's service worker. It shows pushes, and a plain screen when the node cannot be reached. It has no cache, so it can
  * neither keep a message nor serve an old page. It takes no messages from pages or frames.
  */
-import { chatOf } from '../notifications/showCard'
+import { chatOf } from '../notifications/showNotification'
 import { openPage, showPush } from './notifications'
 import type { Pushed } from './pushed'
 import { renew } from './renewal'

@@ -5,7 +5,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/feature"
 	"github.com/demes-chat/demes/internal/chat/feature/calls/notice"
-	"github.com/demes-chat/demes/internal/chat/feature/linkpreview/card"
+	"github.com/demes-chat/demes/internal/chat/feature/linkpreviews"
 	"github.com/demes-chat/demes/internal/chat/feature/locations"
 	"github.com/demes-chat/demes/internal/chat/feature/miniapp/updates"
 	"github.com/demes-chat/demes/internal/chat/feature/pins"
@@ -31,7 +31,7 @@ func New(writer feature.Writer, log feature.Log, people feature.People) *Feature
 		Pins:  pins.New(writer, log),
 		Polls: polls.New(writer, people),
 	}
-	f.all = []feature.Feature{f.Apps, f.Calls, f.Pins, f.Polls, locations.Locations{}, card.LinkPreviews{}}
+	f.all = []feature.Feature{f.Apps, f.Calls, f.Pins, f.Polls, locations.Locations{}, linkpreviews.LinkPreviews{}}
 	return f
 }
 

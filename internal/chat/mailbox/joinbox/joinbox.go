@@ -256,7 +256,7 @@ type MailedJoin struct {
 // request is invalid or needs no answer any more.
 func (b *Boxes) CheckJoin(from demes.DeviceID, box demes.Hash, ask *wire.JoinAsk) (MailedJoin, bool) {
 	body, device, err := b.facts.Checker().OpenJoin(ask.GetRequest())
-	isPlainJoin := !body.GetKeeper() && ask.GetCard() == nil
+	isPlainJoin := !body.GetKeeper() && ask.GetAdvert() == nil
 	if err != nil || device != from || !isPlainJoin {
 		return MailedJoin{}, false
 	}

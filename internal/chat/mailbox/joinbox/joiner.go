@@ -28,8 +28,8 @@ type Joiner struct {
 
 	requestAt, withdrawalAt uint64 // the numbers of the newest of each that the box has
 
-	note   *wire.PushNote // the newest that the box has for the route's server
-	noteAt uint64         // the number of its letter
+	memo   *wire.PushMemo // the newest that the box has for the route's server
+	memoAt uint64         // the number of its letter
 }
 
 // NewJoiner returns the attempt of a device. seed determines the key that decrypts the response.
@@ -58,17 +58,17 @@ func (j *Joiner) Withdrawal(now timing.Wall) []byte {
 // IsPosted reports whether the box has the request with all its revocations, and no later withdrawal.
 func (j *Joiner) IsPosted() bool { return j.requestAt > j.withdrawalAt }
 
-// SealGuestNote returns the signed letter that gives the route's server a note, or nil if the box has that. Post it after
+// SealGuestMemo returns the signed letter that gives the route's server a memo, or nil if the box has that. Post it after
 // the request.
-func (j *Joiner) SealGuestNote(note *wire.PushNote, now timing.Wall) []byte {
-	if bytes.Equal(wire.Marshal(note), wire.Marshal(j.note)) {
+func (j *Joiner) SealGuestMemo(memo *wire.PushMemo, now timing.Wall) []byte {
+	if bytes.Equal(wire.Marshal(memo), wire.Marshal(j.memo)) {
 		return nil
 	}
-	sealed, err := wire.SealGuestNote(j.device, j.route.Server, j.route.Scope, note)
+	sealed, err := wire.SealGuestMemo(j.device, j.route.Server, j.route.Scope, memo)
 	if err != nil { // the link names no valid key
 		return nil
 	}
-	return wire.SealLetter(j.device, &wire.LetterBody{Chat: j.route.Scope[:], Number: max(uint64(now), j.noteAt+1), GuestNote: sealed})
+	return wire.SealLetter(j.device, &wire.LetterBody{Chat: j.route.Scope[:], Number: max(uint64(now), j.memoAt+1), GuestMemo: sealed})
 }
 
 // Step handles a letter.
@@ -97,9 +97,9 @@ func (j *Joiner) Step(raw []byte) {
 	}
 	isCurrent := len(body.GetJoin().GetRevocations()) == len(j.request.GetRevocations())
 	isOwn := from == demes.DeviceID(j.device.Public().(ed25519.PublicKey))
-	if isOwn && body.GetGuestNote() != nil && body.GetNumber() > j.noteAt {
-		j.note, _ = wire.OpenGuestNote(j.device, j.route.Server, j.route.Scope, body.GetGuestNote()) // nil: it is posted anew
-		j.noteAt = body.GetNumber()
+	if isOwn && body.GetGuestMemo() != nil && body.GetNumber() > j.memoAt {
+		j.memo, _ = wire.OpenGuestMemo(j.device, j.route.Server, j.route.Scope, body.GetGuestMemo()) // nil: it is posted anew
+		j.memoAt = body.GetNumber()
 	}
 	switch {
 	case !isOwn || !bytes.Equal(body.GetAsk().GetKey(), key):

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// MaxNotes limits what a message shows of what has happened in its mini app.
+	// MaxRemovalProofs limits what a message shows of what has happened in its mini app.
 	MaxNotes = 3
 	// maxCachedApps limits the mini apps that are cached in memory, each with up to activity.MaxUpdates ids.
 	maxCachedApps = 4
@@ -44,15 +44,15 @@ func New(writer feature.Writer, log feature.Log, people feature.People) *Apps {
 type cachedApp struct {
 	*activity.App
 	through uint64           // index of the last settled change in it
-	updates []place          // the accepted updates
+	updates []settlement     // the accepted updates
 	notes   []feature.Change // the latest updates that have an info text
 
 	parts     activity.Parts
 	byAccount map[demes.AccountID]bool // of all who have updated it: their first update named no address of the app
 }
 
-// place is where an update settled, and who made it.
-type place struct {
+// settlement is where an update settled, and who made it.
+type settlement struct {
 	index  uint64
 	events []demes.EventID // the update, or its parts
 	by     demes.AccountID
@@ -86,7 +86,7 @@ func (x *Apps) addToApp(app *cachedApp, about feature.Change) {
 		if !app.Apply(update) {
 			continue
 		}
-		app.updates = append(app.updates, place{about.Index, events, a.By})
+		app.updates = append(app.updates, settlement{about.Index, events, a.By})
 		if _, known := app.byAccount[a.By]; !known {
 			app.byAccount[a.By] = !update.GetAppAddress()
 		}
@@ -196,7 +196,7 @@ func (x *Apps) Updates(entry journal.Entry, after uint64) (out demes.AppUpdatesV
 }
 
 // readUpdate reads an update from the disk, with its last event; nil if it is not there.
-func (x *Apps) readUpdate(at place) (update *wire.AppUpdate, last *demes.Event) {
+func (x *Apps) readUpdate(at settlement) (update *wire.AppUpdate, last *demes.Event) {
 	var parts activity.Parts
 	for _, id := range at.events {
 		said, known := x.log.Stored(id)

@@ -1,0 +1,137 @@
+package push
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A browser shows one notification for each chat, and each push replaces it (spec/server.md#notifications).
+
+// The rate at which a notification is updated.
+const (
+	minUpdateInterval = 4_000 // ms
+	updateBurst       = 30
+	updateRefill      = time.Minute
+)
+
+// delivery is a push that is under way, with the reasons that it ends.
+type delivery struct {
+	owed       marks
+	call       *ring
+	invitation *invitation // set if the notification is that of another chat, and so ends nothing else
+}
+
+// start queues a subscriber's next push.
+func (p *Pushes) start(d demes.DeviceID, s *subscriber, to *wire.Subscription) {
+	s.underWay = &delivery{owed: maps.Clone(s.Owed), call: s.Call}
+	notification := p.notificationOf(d, s)
+	if notification.Step == StepInvited {
+		s.underWay.invitation = new(s.Invitations[len(s.Invitations)-1])
+	}
+	p.due = append(p.due, Wake{To: d, Subscription: to, Notification: notification})
+}
+
+// notificationOf describes the most important reason for a push.
+func (p *Pushes) notificationOf(d demes.DeviceID, s *subscriber) Notification {
+	notification := Notification{Chat: p.facts.ChatID().String()}
+	switch {
+	case s.IsAnswered && s.IsLimited: // an offered chat has a message
+		p.describeMessages(&notification, d, s)
+	case s.IsAnswered && p.facts.State().IsMember(d):
+		notification.Step = StepAdmitted
+	case s.IsAnswered:
+		notification.Step = StepAnswered
+	case len(s.Owed) > 0:
+		p.describeMessages(&notification, d, s)
+	case s.Call != nil:
+		notification.From, notification.Count = s.Call.ID.Device.String(), p.countFor(s)
+		notification.CallBeganMs, notification.CallEnd = s.Call.BeganAt, s.Call.End
+	case len(s.Invitations) > 0:
+		last := s.Invitations[len(s.Invitations)-1]
+		notification = Notification{Chat: last.Chat.String(), From: last.By.String(), Step: StepInvited}
+	case s.IsForJoin:
+		notification.Step = StepJoin
+	default:
+		notification.Step = StepAwaited
+	}
+	return notification
+}
+
+// describeMessages adds the newest message that is owed, and how many the browser lacks.
+func (p *Pushes) describeMessages(notification *Notification, d demes.DeviceID, s *subscriber) {
+	notification.Count = p.countFor(s)
+	for _, author := range slices.Backward(p.stored.Authors) {
+		seq, isOwed := s.Owed[author]
+		if !isOwed && len(s.Owed) > 0 {
+			continue
+		}
+		notification.From = author.String()
+		if excerpts := p.excerpts[author]; excerpts.GetSeq() == seq && s.ExcerptKey != nil {
+			notification.Seq, notification.Excerpt = seq, excerpts.For(d)
+		}
+		return
+	}
+}
+
+// Finished records the outcome of a push.
+func (p *Pushes) Finished(wake Wake, result Result) {
+	s, now := p.stored.Subscribers[wake.To], p.facts.Now().Wall
+	if s == nil || s.decode().GetEndpoint() != wake.Subscription.GetEndpoint() {
+		return
+	}
+	if !wake.IsDecoy {
+		p.recordResult(wake.To, s, result)
+	}
+	if wake.Notification.Rings() { // such a push is of no use later, and starts no pause
+		p.finishRing(s, result)
+		return
+	}
+	sent := s.underWay
+	if sent == nil || wake.Notification.Step == StepTest {
+		return
+	}
+	s.underWay, p.isDirty = nil, true
+	if result.RetryInMs > 0 {
+		s.RetryAt = now + result.RetryInMs
+		return
+	}
+	s.AwaitsFirst = s.AwaitsFirst && len(sent.owed) == 0
+	s.PausedUntil = now + s.pauseAfterUpdate(p.facts.Now().Mono)
+	s.clearSent(sent)
+}
+
+// pauseAfterUpdate counts a push against the rate limit, and returns the time until the next, in ms.
+func (s *subscriber) pauseAfterUpdate(mono int64) int64 {
+	if s.updates == nil {
+		s.updates = rate.NewLimiter(rate.Every(updateRefill), updateBurst-1)
+	}
+	now := time.UnixMilli(mono)
+	wait := s.updates.ReserveN(now, 1).DelayFrom(now)
+	return min(max(wait.Milliseconds(), minUpdateInterval), updateRefill.Milliseconds())
+}
+
+// clearSent deletes the reasons that a push has ended. Those that have come meanwhile get the next.
+func (s *subscriber) clearSent(sent *delivery) {
+	if sent.invitation != nil {
+		s.Invitations = slices.DeleteFunc(s.Invitations, func(one invitation) bool { return one == *sent.invitation })
+		return
+	}
+	maps.DeleteFunc(s.Owed, func(by demes.DeviceID, seq uint64) bool { return seq <= sent.owed[by] })
+	for author, seq := range sent.owed {
+		s.Announced.raise(author, seq)
+	}
+	if s.IsLimited && !s.AwaitsFirst {
+		clear(s.Owed)
+	}
+	clear(s.AwaitedBy)
+	s.IsAnswered, s.IsForJoin = false, false
+	if s.Call == sent.call {
+		s.Call = nil
+	}
+}
