@@ -37,6 +37,7 @@ type versions struct{ held, wanted int }
 
 // listener is the announcement progress of one peer.
 type listener struct {
+	since  uint64 // Peer.Since: a device that returns has forgotten the lists
 	knows  versions
 	tried  versions // the versions of the last attempt
 	tries  int      // attempts with these versions
@@ -83,13 +84,16 @@ func (t *announcer) announceAll() {
 	if !slices.Contains(d.Network.Chats(), t.chat) {
 		return // it was just deleted here, which must not withdraw its files
 	}
-	maps.DeleteFunc(t.listeners, func(device demes.DeviceID, _ *listener) bool { _, is := in.Peers[device]; return !is })
+	maps.DeleteFunc(t.listeners, func(device demes.DeviceID, l *listener) bool {
+		peer, isPeer := in.Peers[device]
+		return !isPeer || peer.Since != l.since
+	})
 	var all sync.WaitGroup
 	defer all.Wait()
 	semaphore := make(chan struct{}, maxConcurrentAnnounces)
 	for device, peer := range in.Peers {
 		withWanted := peer.Keeper && !d.Keeper
-		if l := t.beginAttempt(device, d.Network.IsUp(device), withWanted); l != nil {
+		if l := t.beginAttempt(device, peer.Since, d.Network.IsUp(device), withWanted); l != nil {
 			t.next = time.Now().Add(time.Duration(len(in.Peers)) * announceIntervalPerMember)
 			semaphore <- struct{}{}
 			all.Go(func() {
@@ -104,7 +108,7 @@ func (t *announcer) announceAll() {
 
 // beginAttempt counts an announcement attempt for a device and returns its progress. It returns nil if the device
 // is disconnected, is up to date, or has exhausted its attempts.
-func (t *announcer) beginAttempt(device demes.DeviceID, up, withWanted bool) *listener {
+func (t *announcer) beginAttempt(device demes.DeviceID, since uint64, up, withWanted bool) *listener {
 	now := versions{held: t.held.version}
 	if withWanted {
 		now.wanted = t.wanted.version
@@ -114,12 +118,12 @@ func (t *announcer) beginAttempt(device demes.DeviceID, up, withWanted bool) *li
 	nothingToAnnounce := firstContact && !withWanted && len(t.wanted.rows) == 0
 	switch {
 	case !up && l != nil:
-		*l = listener{knows: l.knows}
+		*l = listener{since: since, knows: l.knows}
 		return nil
 	case !up, nothingToAnnounce:
 		return nil
 	case l == nil:
-		l = &listener{knows: now} // it may have persisted the lists: the checksums will show
+		l = &listener{since: since, knows: now} // it may have persisted the lists: the checksums will show
 		t.listeners[device] = l
 	}
 	if l.tried != now {

@@ -75,6 +75,7 @@ type Peer struct {
 	Account   demes.AccountID
 	Keeper    bool
 	ReadsFrom uint64 // the first log index that it may read; 0: it is a keeper, or is leaving
+	Since     uint64 // the log index of its admission; a device that returns has a higher one
 }
 
 // Config holds the dependencies and limits of a Drive.
