@@ -215,8 +215,10 @@ type TextNode struct {
 	Href     string     `json:"href,omitempty"`  // of a link: http, https or mailto
 	Start    int        `json:"start,omitempty"` // of a numbered list: its first number
 	Children []TextNode `json:"children,omitempty"`
-	// Accounts are the members whom a mention means and notifies. Missing: nobody is called that.
+	// Accounts are the people whom a mention means and notifies. Missing: nobody was called that.
 	Accounts []string `json:"accounts,omitempty"`
+	// All marks an admin's "@all", which means every member.
+	All bool `json:"all,omitempty"`
 	// Hidden makes a plain text a spoiler: Text is only a mask, to be shown until the reader asks for these.
 	Hidden []TextNode `json:"hidden,omitempty"`
 }

@@ -114,18 +114,32 @@ func revokes(ask *wire.JoinAsk, account demes.AccountID, d demes.DeviceID) bool 
 }
 
 // recordForPushes passes an event, which may be nil, to both sides of a server's pushes if it is a message. The server
-// cannot read a deletion, so its author reports that.
+// cannot read a deletion or a mention, so its author reports those.
 func recordForPushes(c *Chat, e *demes.Event) {
 	switch {
 	case e == nil:
 	case e.Kind == demes.KindMessage:
 		c.pushes.AddMessage(e.ID)
 		c.pushMemos.AddMessage(e.ID)
+		recordMention(c, e, e.ID)
 	case e.Kind == demes.KindAmend && e.ID.Device == c.facts.Self():
-		if amend := wire.AmendIn(e.Plain); amend.GetDelete() && amend.GetBoard() == nil {
+		amend := wire.AmendIn(e.Plain)
+		if amend.GetDelete() && amend.GetBoard() == nil {
 			c.pushMemos.AddDeletion(e.ID.Seq, wire.GetRef(amend.GetTarget()))
 		}
+		if amend.GetEdit() != "" {
+			recordMention(c, e, wire.GetRef(amend.GetTarget()))
+		}
 	}
+}
+
+// recordMention reports whom e is for, if this device wrote it. e is a message, or an edit of that.
+func recordMention(c *Chat, e *demes.Event, message demes.EventID) {
+	if e.ID.Device != c.facts.Self() || c.pushMemos.Pusher().IsZero() {
+		return
+	}
+	to := c.Views().AddresseesOf(e)
+	c.pushMemos.AddMention(push.Mention{Event: e.ID, Message: message, Accounts: to.Accounts, IsAll: to.IsAll})
 }
 
 // awaitedMembers returns the unlinked browsers that this device waits for.

@@ -57,10 +57,12 @@ func (s *gateScene) attempts(cert *wire.DeviceCert) []attempt {
 	var picture bytes.Buffer
 	_ = jpeg.Encode(&picture, image.NewGray(image.Rect(0, 0, 8, 8)), nil)
 	one := func(name, reaches string, sends ...proto.Message) attempt { return attempt{name, reaches, sends} }
+	toAll := &wire.Mentions{Names: []*wire.Mentions_Name{{Text: "all", All: true}}}
 	const post = "messages unread notifications export backup "
 	return []attempt{
 		one("MessageContent.text", post+"search gallery", &content{Text: "duck https://example.com"}),
 		one("MessageContent.link_preview", post+"gallery", &content{Text: "https://example.com", LinkPreview: &wire.LinkPreview{Url: "https://example.com", Title: "A"}}),
+		one("MessageContent.mentions", post, &content{Text: "@all", Mentions: toAll}),
 		one("MessageContent.reply_to", post+"thread", &content{Text: "no", ReplyTo: wire.PutRef(s.hers)}),
 		one("MessageContent.file", post+"search gallery", &content{File: someFile("duck.txt")}),
 		one("MessageContent.more_files", post+"gallery", &content{File: someFile("a.txt"), MoreFiles: []*wire.File{someFile("b.txt")}}),
@@ -68,6 +70,7 @@ func (s *gateScene) attempts(cert *wire.DeviceCert) []attempt {
 		one("Activity.app", post+"gallery apps", someApp()),
 		one("Activity.call", post, wire.CallContent()),
 		one("Amend.edit", "messages search notifications export", amend(s.his, &wire.Amend{Kind: &wire.Amend_Edit{Edit: "duck @Ann"}})),
+		one("Amend.mentions", "messages search export", amend(s.his, &wire.Amend{Kind: &wire.Amend_Edit{Edit: "duck @all"}, Mentions: toAll})), // the last edit has notified
 		one("Amend.react", "messages export", amend(s.hers, &wire.Amend{Kind: &wire.Amend_React{React: "🎉"}})),
 		one("Amend.unreact", "messages export", amend(s.hers, &wire.Amend{Kind: &wire.Amend_Unreact{Unreact: "👍"}})),
 		one("Action.choice", "messages export", act(s.poll, &wire.Action{Kind: &wire.Action_Choice{Choice: &wire.Choice{}}})),

@@ -9,8 +9,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/replicate"
-	"github.com/demes-chat/demes/internal/text/richtext"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // ErrUnknownMessage is the error for an id that names no message of the chat.
@@ -38,13 +36,9 @@ func (m Messages) view(c *chat.Chat, entry journal.Entry) demes.MessageView {
 	return m.complete(c, c.Views().Message(entry))
 }
 
-// complete returns v with its mentions, star, delivery and read state, reply count and file availability filled
-// in.
+// complete returns v with its star, delivery and read state, reply count and file availability filled in.
 func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView {
 	v.Starred = m.prefs.stored.IsStarred(v.ID) && !isRemoved(c, v)
-	if richtext.MayMention(v.Text) {
-		v.Tree = richtext.Parse(v.Text, mentionable(c)...)
-	}
 	v.OnlyHere = v.Position != nil && v.Author.Device == c.Facts().Self().String() && c.Reads().IsOnlyHere(*v.Position)
 	if v.OnlyHere && !v.Mailed { // a member can have the event without its position, and the relays have it too
 		id, _ := demes.ParseEventID(v.ID) // this node wrote it
@@ -62,14 +56,6 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 	}
 	v.FilesDelivered = m.countFilesDelivered(c, v)
 	return v
-}
-
-// mentionable returns the account and name of each chat member, for resolving mentions.
-func mentionable(c *chat.Chat) (people []richtext.Person) {
-	for device := range c.Facts().State().Members {
-		people = append(people, richtext.Person{Account: c.Roster().PersonOf(device).String(), Name: wire.GetLine(c.Roster().Name(device))})
-	}
-	return people
 }
 
 // Page returns up to limit committed messages with after < position < before. A bound of 0 is ignored; if both are

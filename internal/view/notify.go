@@ -86,6 +86,9 @@ func (f *Feed) notify(c *chat.Chat, messages []demes.MessageView) {
 	var news []notice
 	var sent time.Time
 	for _, m := range messages {
+		if f.prefs.updateIsForUser(c, m) {
+			f.scheduleUpdate()
+		}
 		isNews := f.prefs.claimNotification(c, m)
 		f.updateNotices(c, m, isNews)
 		if !isNews {

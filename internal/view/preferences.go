@@ -149,12 +149,12 @@ func (d *chatPrefs) muted() bool {
 	return time.UnixMilli(d.cfg.Now().Wall).Before(d.stored.MutedUntil)
 }
 
-// Mute returns until when the user wants no notifications for the chat's ordinary messages.
+// Mute returns which of the chat's notifications the user does not want.
 func (f *Feed) Mute() push.Mute {
 	prefs, err := f.Prefs()
 	mute := push.Mute{Until: max(prefs.MutedUntil.UnixMilli(), 0), Stamp: uint64(max(prefs.At.Notify, prefs.At.Muted))}
-	wantsAll := prefs.Notify == "" || prefs.Notify == demes.NotifyAll
-	if err != nil || !wantsAll {
+	mute.OnlyMentions = prefs.Notify == demes.NotifyMentions
+	if err != nil || prefs.Notify == demes.NotifyNone {
 		mute.Until = push.Forever
 	}
 	return mute

@@ -5,8 +5,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/text/richtext"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // maxUnread caps the count of unread messages.
@@ -14,19 +12,13 @@ const maxUnread = 1000
 
 // unread tracks other people's settled messages above the user's read position.
 type unread struct {
-	read, at uint64      // the range of positions counted so far
-	scope    scanScope   // of the chat, when it was counted
-	filling  bool        // older messages were still being fetched
-	phase    demes.Phase // of the chat
-	ids      map[demes.EventID]unreadMessage
-	mentions map[demes.EventID]bool // cached results of isForUser
-	skipped  int                    // messages in the range that do not count, since the last checkpoint
-}
-
-// unreadMessage is a settled message that the user has not read.
-type unreadMessage struct {
-	position  uint64
-	isForUser bool // it mentions or replies to the user
+	read, at uint64                   // the range of positions counted so far
+	scope    scanScope                // of the chat, when it was counted
+	filling  bool                     // older messages were still being fetched
+	phase    demes.Phase              // of the chat
+	ids      map[demes.EventID]uint64 // with their positions
+	mentions map[demes.EventID]bool   // cached results of isForUser
+	skipped  int                      // messages in the range that do not count, since the last checkpoint
 }
 
 // isUnread reports whether e counts as an unread message, given that e lies after the user's read position. The
@@ -42,37 +34,42 @@ func isUnread(c *chat.Chat, e *demes.Event, index uint64) bool {
 
 // isForUser reports whether an unread message mentions the user or replies to them. The result is cached per
 // message.
-func (d *chatPrefs) isForUser(c *chat.Chat, e *demes.Event) bool {
-	is, known := d.unread.mentions[e.ID]
-	if known || e.Plain == nil {
+func (d *chatPrefs) isForUser(c *chat.Chat, message journal.Entry) bool {
+	id := message.Event.ID
+	is, known := d.unread.mentions[id]
+	if known || message.Event.Plain == nil {
 		return is
-	}
-	content, _ := wire.OpenContent(e, e.Plain) // an unparsable message mentions nobody
-	var m demes.MessageView
-	if content.GetReplyTo() != nil {
-		m.ReplyTo = wire.GetRef(content.GetReplyTo()).String()
-	}
-	if richtext.MayMention(content.GetText()) {
-		m.Tree = richtext.Parse(content.GetText(), mentionable(c)...)
 	}
 	if d.unread.mentions == nil {
 		d.unread.mentions = map[demes.EventID]bool{}
 	}
-	d.unread.mentions[e.ID] = d.mentions(c, m)
-	return d.unread.mentions[e.ID]
+	d.unread.mentions[id] = d.mentions(c, c.Views().Outline(message))
+	return d.unread.mentions[id]
+}
+
+// updateIsForUser replaces the cached result of isForUser for a message that may have been edited, and reports whether
+// that has changed.
+func (d *chatPrefs) updateIsForUser(c *chat.Chat, m demes.MessageView) bool {
+	id, is := parseValidEventID(m.ID), d.mentions(c, m)
+	was, known := d.unread.mentions[id]
+	if known {
+		d.unread.mentions[id] = is
+	}
+	return known && is != was
 }
 
 // addUnread adds a committed message to the chat's set of unread messages, if the user has not read it.
 func (d *chatPrefs) addUnread(c *chat.Chat, entry journal.Entry) {
 	u := &d.unread
 	if u.ids == nil {
-		u.ids = map[demes.EventID]unreadMessage{}
+		u.ids, u.mentions = map[demes.EventID]uint64{}, map[demes.EventID]bool{}
 	}
 	if !isUnread(c, entry.Event, entry.Index) {
 		u.skipped++
 		return
 	}
-	u.ids[entry.Event.ID] = unreadMessage{entry.Position, d.isForUser(c, entry.Event)}
+	u.ids[entry.Event.ID] = entry.Position
+	u.mentions[entry.Event.ID] = d.isForUser(c, entry)
 }
 
 // remove deletes a message from the unread set and reports whether it was present.
@@ -100,15 +97,15 @@ func (d *chatPrefs) recordSettled(c *chat.Chat, entry journal.Entry) {
 func (d *chatPrefs) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled int, mentioned bool, err error) {
 	err = d.loadUnread(c, v)
 	deleted := c.Views().Provisional().Deleted
-	for id, message := range d.unread.ids {
+	for id := range d.unread.ids {
 		if !deleted[id] && !c.Outbox().ReadMarks().HasReadAhead(id) && all < maxUnread {
-			all, mentioned = all+1, mentioned || message.isForUser
+			all, mentioned = all+1, mentioned || d.unread.mentions[id]
 		}
 	}
 	for _, log := range c.Facts().Pending().Logs {
 		for _, e := range log {
 			if all < maxUnread && !deleted[e.ID] && isUnread(c, e, 0) {
-				all, unsettled, mentioned = all+1, unsettled+1, mentioned || d.isForUser(c, e)
+				all, unsettled, mentioned = all+1, unsettled+1, mentioned || d.isForUser(c, journal.Entry{Event: e})
 			}
 		}
 	}

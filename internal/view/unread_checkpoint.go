@@ -2,6 +2,7 @@ package view
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes/internal/chat"
@@ -100,10 +101,7 @@ func (d *chatPrefs) saveCheckpoint() error {
 		return err
 	}
 	saved := unreadCheckpoint{Scope: u.scope, After: u.read, To: u.at, Hash: last.Hash.String()}
-	for _, message := range u.ids {
-		saved.Positions = append(saved.Positions, message.position)
-	}
-	slices.Sort(saved.Positions)
+	saved.Positions = slices.Sorted(maps.Values(u.ids))
 	raw, err := json.Marshal(saved)
 	if err != nil {
 		return err

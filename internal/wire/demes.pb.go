@@ -133,7 +133,7 @@ func (x CallStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallStep_Kind.Descriptor instead.
 func (CallStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48, 0}
+	return file_demes_proto_rawDescGZIP(), []int{49, 0}
 }
 
 type ServerOffer_Room int32
@@ -182,7 +182,7 @@ func (x ServerOffer_Room) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ServerOffer_Room.Descriptor instead.
 func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79, 0}
+	return file_demes_proto_rawDescGZIP(), []int{80, 0}
 }
 
 type PushResult_Outcome int32
@@ -231,7 +231,7 @@ func (x PushResult_Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PushResult_Outcome.Descriptor instead.
 func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80, 0}
+	return file_demes_proto_rawDescGZIP(), []int{81, 0}
 }
 
 type CallPresence_Role int32
@@ -283,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87, 0}
+	return file_demes_proto_rawDescGZIP(), []int{88, 0}
 }
 
 type CallPresence_Picture int32
@@ -332,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87, 1}
+	return file_demes_proto_rawDescGZIP(), []int{88, 1}
 }
 
 type CallPresence_Pairing int32
@@ -381,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87, 2}
+	return file_demes_proto_rawDescGZIP(), []int{88, 2}
 }
 
 type Cells_Column int32
@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128, 0}
+	return file_demes_proto_rawDescGZIP(), []int{129, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147, 0}
+	return file_demes_proto_rawDescGZIP(), []int{148, 0}
 }
 
 type VoterState_Role int32
@@ -540,7 +540,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152, 0}
+	return file_demes_proto_rawDescGZIP(), []int{153, 0}
 }
 
 type JoinAnswer_State int32
@@ -598,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170, 0}
+	return file_demes_proto_rawDescGZIP(), []int{171, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -648,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174, 0}
+	return file_demes_proto_rawDescGZIP(), []int{175, 0}
 }
 
 type Sleep_Minder int32
@@ -697,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175, 0}
+	return file_demes_proto_rawDescGZIP(), []int{176, 0}
 }
 
 // Why there are no timings, or not all.
@@ -762,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186, 0}
+	return file_demes_proto_rawDescGZIP(), []int{187, 0}
 }
 
 type Event struct {
@@ -3852,6 +3852,7 @@ type MessageContent struct {
 	Fallback         bool                   `protobuf:"varint,500,opt,name=fallback,proto3" json:"fallback,omitempty"`                                               // only in stored messages, whose text repeats a change of the board; they are hidden
 	Forwarded        bool                   `protobuf:"varint,700,opt,name=forwarded,proto3" json:"forwarded,omitempty"`                                             // the author says that it is a copy of another message
 	LinkPreview      *LinkPreview           `protobuf:"bytes,800,opt,name=link_preview,json=linkPreview,proto3" json:"link_preview,omitempty"`
+	Mentions         *Mentions              `protobuf:"bytes,5,opt,name=mentions,proto3" json:"mentions,omitempty"` // of text
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -3956,6 +3957,58 @@ func (x *MessageContent) GetLinkPreview() *LinkPreview {
 	return nil
 }
 
+func (x *MessageContent) GetMentions() *Mentions {
+	if x != nil {
+		return x.Mentions
+	}
+	return nil
+}
+
+// Mentions says whom the names in a text mean (contents.md#mentions).
+type Mentions struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Names         []*Mentions_Name       `protobuf:"bytes,1,rep,name=names,proto3" json:"names,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Mentions) Reset() {
+	*x = Mentions{}
+	mi := &file_demes_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Mentions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Mentions) ProtoMessage() {}
+
+func (x *Mentions) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Mentions.ProtoReflect.Descriptor instead.
+func (*Mentions) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *Mentions) GetNames() []*Mentions_Name {
+	if x != nil {
+		return x.Names
+	}
+	return nil
+}
+
 // LinkPreview is what the author says of the page behind a link of the text (spec/contents.md#link-previews).
 type LinkPreview struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3969,7 +4022,7 @@ type LinkPreview struct {
 
 func (x *LinkPreview) Reset() {
 	*x = LinkPreview{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3981,7 +4034,7 @@ func (x *LinkPreview) String() string {
 func (*LinkPreview) ProtoMessage() {}
 
 func (x *LinkPreview) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3994,7 +4047,7 @@ func (x *LinkPreview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPreview.ProtoReflect.Descriptor instead.
 func (*LinkPreview) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *LinkPreview) GetUrl() string {
@@ -4041,7 +4094,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4053,7 +4106,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4066,7 +4119,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -4134,7 +4187,7 @@ type Call struct {
 
 func (x *Call) Reset() {
 	*x = Call{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4146,7 +4199,7 @@ func (x *Call) String() string {
 func (*Call) ProtoMessage() {}
 
 func (x *Call) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4159,7 +4212,7 @@ func (x *Call) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Call.ProtoReflect.Descriptor instead.
 func (*Call) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 // CallStep is what became of a call.
@@ -4174,7 +4227,7 @@ type CallStep struct {
 
 func (x *CallStep) Reset() {
 	*x = CallStep{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4186,7 +4239,7 @@ func (x *CallStep) String() string {
 func (*CallStep) ProtoMessage() {}
 
 func (x *CallStep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4199,7 +4252,7 @@ func (x *CallStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallStep.ProtoReflect.Descriptor instead.
 func (*CallStep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *CallStep) GetKind() CallStep_Kind {
@@ -4233,7 +4286,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4245,7 +4298,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4258,7 +4311,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *App) GetName() string {
@@ -4280,7 +4333,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4292,7 +4345,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4305,7 +4358,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -4346,7 +4399,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4358,7 +4411,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4371,7 +4424,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -4468,7 +4521,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4480,7 +4533,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4493,7 +4546,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -4557,7 +4610,7 @@ type AppPart struct {
 
 func (x *AppPart) Reset() {
 	*x = AppPart{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4569,7 +4622,7 @@ func (x *AppPart) String() string {
 func (*AppPart) ProtoMessage() {}
 
 func (x *AppPart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4582,7 +4635,7 @@ func (x *AppPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppPart.ProtoReflect.Descriptor instead.
 func (*AppPart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *AppPart) GetIndex() uint32 {
@@ -4617,7 +4670,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4629,7 +4682,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4642,7 +4695,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -4670,7 +4723,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4682,7 +4735,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4695,7 +4748,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -4735,7 +4788,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4747,7 +4800,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4760,7 +4813,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *File) GetId() []byte {
@@ -4874,14 +4927,15 @@ type Amend struct {
 	//	*Amend_Title
 	//	*Amend_Action
 	Kind          isAmend_Kind `protobuf_oneof:"kind"`
-	Board         *BoardChange `protobuf:"bytes,500,opt,name=board,proto3" json:"board,omitempty"` // counts in place of the kind, which is then a reaction for 2b75ff3
+	Board         *BoardChange `protobuf:"bytes,500,opt,name=board,proto3" json:"board,omitempty"`     // counts in place of the kind, which is then a reaction for 2b75ff3
+	Mentions      *Mentions    `protobuf:"bytes,7,opt,name=mentions,proto3" json:"mentions,omitempty"` // of edit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4893,7 +4947,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4906,7 +4960,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -4984,6 +5038,13 @@ func (x *Amend) GetBoard() *BoardChange {
 	return nil
 }
 
+func (x *Amend) GetMentions() *Mentions {
+	if x != nil {
+		return x.Mentions
+	}
+	return nil
+}
+
 type isAmend_Kind interface {
 	isAmend_Kind()
 }
@@ -5046,7 +5107,7 @@ type BoardChange struct {
 
 func (x *BoardChange) Reset() {
 	*x = BoardChange{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5058,7 +5119,7 @@ func (x *BoardChange) String() string {
 func (*BoardChange) ProtoMessage() {}
 
 func (x *BoardChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5071,7 +5132,7 @@ func (x *BoardChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoardChange.ProtoReflect.Descriptor instead.
 func (*BoardChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *BoardChange) GetKind() isBoardChange_Kind {
@@ -5246,7 +5307,7 @@ type Anew struct {
 
 func (x *Anew) Reset() {
 	*x = Anew{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5258,7 +5319,7 @@ func (x *Anew) String() string {
 func (*Anew) ProtoMessage() {}
 
 func (x *Anew) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5271,7 +5332,7 @@ func (x *Anew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Anew.ProtoReflect.Descriptor instead.
 func (*Anew) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Anew) GetChat() []byte {
@@ -5300,7 +5361,7 @@ type Portrait struct {
 
 func (x *Portrait) Reset() {
 	*x = Portrait{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5312,7 +5373,7 @@ func (x *Portrait) String() string {
 func (*Portrait) ProtoMessage() {}
 
 func (x *Portrait) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5325,7 +5386,7 @@ func (x *Portrait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Portrait.ProtoReflect.Descriptor instead.
 func (*Portrait) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Portrait) GetCert() *DeviceCert {
@@ -5359,7 +5420,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5371,7 +5432,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5384,7 +5445,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -5418,7 +5479,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5430,7 +5491,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5443,7 +5504,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -5524,7 +5585,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5536,7 +5597,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5549,7 +5610,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -5606,7 +5667,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5618,7 +5679,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5631,7 +5692,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -5666,7 +5727,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5678,7 +5739,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5691,7 +5752,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -5726,7 +5787,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5738,7 +5799,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5751,7 +5812,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -5806,7 +5867,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5818,7 +5879,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5831,7 +5892,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *State) GetChat() []byte {
@@ -6034,7 +6095,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6046,7 +6107,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6059,7 +6120,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -6099,7 +6160,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6111,7 +6172,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6124,7 +6185,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -6240,7 +6301,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6252,7 +6313,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6265,7 +6326,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -6326,7 +6387,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6338,7 +6399,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6351,7 +6412,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -6422,7 +6483,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6434,7 +6495,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6447,7 +6508,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -6543,7 +6604,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6555,7 +6616,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6568,7 +6629,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -6632,7 +6693,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6644,7 +6705,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6657,7 +6718,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -6694,7 +6755,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6706,7 +6767,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6719,7 +6780,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Base) GetState() *State {
@@ -6812,7 +6873,7 @@ type EarlierEvent struct {
 
 func (x *EarlierEvent) Reset() {
 	*x = EarlierEvent{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6824,7 +6885,7 @@ func (x *EarlierEvent) String() string {
 func (*EarlierEvent) ProtoMessage() {}
 
 func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6837,7 +6898,7 @@ func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierEvent.ProtoReflect.Descriptor instead.
 func (*EarlierEvent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *EarlierEvent) GetEvent() *Event {
@@ -6881,7 +6942,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6893,7 +6954,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6906,7 +6967,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -6985,7 +7046,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6997,7 +7058,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7010,7 +7071,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -7682,7 +7743,7 @@ type ServerOffer struct {
 
 func (x *ServerOffer) Reset() {
 	*x = ServerOffer{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7694,7 +7755,7 @@ func (x *ServerOffer) String() string {
 func (*ServerOffer) ProtoMessage() {}
 
 func (x *ServerOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7707,7 +7768,7 @@ func (x *ServerOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOffer.ProtoReflect.Descriptor instead.
 func (*ServerOffer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ServerOffer) GetOrigin() string {
@@ -7813,7 +7874,7 @@ type PushResult struct {
 
 func (x *PushResult) Reset() {
 	*x = PushResult{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7825,7 +7886,7 @@ func (x *PushResult) String() string {
 func (*PushResult) ProtoMessage() {}
 
 func (x *PushResult) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7838,7 +7899,7 @@ func (x *PushResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushResult.ProtoReflect.Descriptor instead.
 func (*PushResult) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *PushResult) GetOutcome() PushResult_Outcome {
@@ -7875,7 +7936,7 @@ type ExcerptKey struct {
 
 func (x *ExcerptKey) Reset() {
 	*x = ExcerptKey{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7887,7 +7948,7 @@ func (x *ExcerptKey) String() string {
 func (*ExcerptKey) ProtoMessage() {}
 
 func (x *ExcerptKey) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7900,7 +7961,7 @@ func (x *ExcerptKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExcerptKey.ProtoReflect.Descriptor instead.
 func (*ExcerptKey) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ExcerptKey) GetDevice() []byte {
@@ -7943,7 +8004,7 @@ type Excerpts struct {
 
 func (x *Excerpts) Reset() {
 	*x = Excerpts{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7955,7 +8016,7 @@ func (x *Excerpts) String() string {
 func (*Excerpts) ProtoMessage() {}
 
 func (x *Excerpts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7968,7 +8029,7 @@ func (x *Excerpts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Excerpts.ProtoReflect.Descriptor instead.
 func (*Excerpts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Excerpts) GetSeq() uint64 {
@@ -8013,16 +8074,17 @@ type PushMemo struct {
 	Excerpts       *Excerpts              `protobuf:"bytes,16,opt,name=excerpts,proto3" json:"excerpts,omitempty"`
 	Test           bool                   `protobuf:"varint,17,opt,name=test,proto3" json:"test,omitempty"` // with subscription: asks for a push now
 	// These hold for other devices than the sender, so they retire no field: those above are about its own subscription.
-	Read          []*Mark        `protobuf:"bytes,18,rep,name=read,proto3" json:"read,omitempty"`       // the last message that its person has read of each author, without hash
-	Mute          *PushMemo_Mute `protobuf:"bytes,19,opt,name=mute,proto3" json:"mute,omitempty"`       // takes the mute over from limited
-	Deleted       []*EventRef    `protobuf:"bytes,20,rep,name=deleted,proto3" json:"deleted,omitempty"` // up to 99 messages that it has deleted for everyone
+	Read          []*Mark             `protobuf:"bytes,18,rep,name=read,proto3" json:"read,omitempty"`         // the last message that its person has read of each author, without hash
+	Mute          *PushMemo_Mute      `protobuf:"bytes,19,opt,name=mute,proto3" json:"mute,omitempty"`         // takes the mute over from limited
+	Deleted       []*EventRef         `protobuf:"bytes,20,rep,name=deleted,proto3" json:"deleted,omitempty"`   // up to 99 messages that it has deleted for everyone
+	Mentions      []*PushMemo_Mention `protobuf:"bytes,21,rep,name=mentions,proto3" json:"mentions,omitempty"` // up to 99, oldest first
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PushMemo) Reset() {
 	*x = PushMemo{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8034,7 +8096,7 @@ func (x *PushMemo) String() string {
 func (*PushMemo) ProtoMessage() {}
 
 func (x *PushMemo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8047,7 +8109,7 @@ func (x *PushMemo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushMemo.ProtoReflect.Descriptor instead.
 func (*PushMemo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *PushMemo) GetChat() []byte {
@@ -8190,6 +8252,13 @@ func (x *PushMemo) GetDeleted() []*EventRef {
 	return nil
 }
 
+func (x *PushMemo) GetMentions() []*PushMemo_Mention {
+	if x != nil {
+		return x.Mentions
+	}
+	return nil
+}
+
 // ServeAsk asks a server to join a chat (spec/server.md#adding-a-server).
 type ServeAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8201,7 +8270,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8213,7 +8282,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8226,7 +8295,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -8256,7 +8325,7 @@ type AccountFileAsk struct {
 
 func (x *AccountFileAsk) Reset() {
 	*x = AccountFileAsk{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8268,7 +8337,7 @@ func (x *AccountFileAsk) String() string {
 func (*AccountFileAsk) ProtoMessage() {}
 
 func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8281,7 +8350,7 @@ func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountFileAsk.ProtoReflect.Descriptor instead.
 func (*AccountFileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *AccountFileAsk) GetSealed() []byte {
@@ -8325,7 +8394,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8337,7 +8406,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8350,7 +8419,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -8409,7 +8478,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8421,7 +8490,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8434,7 +8503,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8576,7 +8645,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8588,7 +8657,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8601,7 +8670,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8646,7 +8715,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8658,7 +8727,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8671,7 +8740,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8730,7 +8799,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8742,7 +8811,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8755,7 +8824,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8853,7 +8922,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8865,7 +8934,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8878,7 +8947,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8907,7 +8976,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8919,7 +8988,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8932,7 +9001,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -8967,7 +9036,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8979,7 +9048,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8992,7 +9061,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -9027,7 +9096,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9039,7 +9108,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9052,7 +9121,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -9080,7 +9149,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9092,7 +9161,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9105,7 +9174,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -9136,7 +9205,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9148,7 +9217,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9161,7 +9230,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -9207,7 +9276,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9219,7 +9288,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9232,7 +9301,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -9289,7 +9358,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9301,7 +9370,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9314,7 +9383,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -9348,7 +9417,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9360,7 +9429,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9373,7 +9442,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9386,7 +9455,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9398,7 +9467,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9411,7 +9480,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9431,7 +9500,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9443,7 +9512,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9456,7 +9525,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9484,7 +9553,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9496,7 +9565,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9509,7 +9578,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9537,7 +9606,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9549,7 +9618,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9562,7 +9631,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9592,7 +9661,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9604,7 +9673,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9617,7 +9686,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9661,7 +9730,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9673,7 +9742,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9686,7 +9755,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9736,7 +9805,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9748,7 +9817,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9761,7 +9830,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9797,7 +9866,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9809,7 +9878,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9822,7 +9891,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9848,7 +9917,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9860,7 +9929,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9873,7 +9942,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9895,7 +9964,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9907,7 +9976,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9920,7 +9989,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9950,7 +10019,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9962,7 +10031,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9975,7 +10044,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -10019,7 +10088,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10031,7 +10100,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10044,7 +10113,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -10085,7 +10154,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10097,7 +10166,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10110,7 +10179,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -10138,7 +10207,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10150,7 +10219,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10163,7 +10232,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -10241,7 +10310,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10253,7 +10322,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10266,7 +10335,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Origin) GetState() *State {
@@ -10302,7 +10371,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10314,7 +10383,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10327,7 +10396,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10435,7 +10504,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10447,7 +10516,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10460,7 +10529,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10561,7 +10630,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10573,7 +10642,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10586,7 +10655,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10634,7 +10703,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10646,7 +10715,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10659,7 +10728,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10681,7 +10750,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10693,7 +10762,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10706,7 +10775,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10740,7 +10809,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10752,7 +10821,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10765,7 +10834,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10786,7 +10855,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10798,7 +10867,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10811,7 +10880,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10846,7 +10915,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10858,7 +10927,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10871,7 +10940,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10900,7 +10969,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10912,7 +10981,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10925,7 +10994,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10960,7 +11029,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10972,7 +11041,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10985,7 +11054,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -11010,7 +11079,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11022,7 +11091,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11035,7 +11104,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -11103,7 +11172,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11115,7 +11184,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11128,7 +11197,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -11194,7 +11263,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11206,7 +11275,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11219,7 +11288,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -11262,7 +11331,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11274,7 +11343,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11287,7 +11356,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -11324,7 +11393,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11336,7 +11405,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11349,7 +11418,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11391,7 +11460,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11403,7 +11472,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11416,7 +11485,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11447,7 +11516,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11459,7 +11528,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11472,7 +11541,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11521,7 +11590,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11533,7 +11602,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11546,7 +11615,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11574,7 +11643,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11586,7 +11655,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11599,7 +11668,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11636,7 +11705,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11648,7 +11717,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11661,7 +11730,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11746,7 +11815,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11758,7 +11827,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11771,7 +11840,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11804,7 +11873,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11816,7 +11885,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11829,7 +11898,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11844,7 +11913,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11856,7 +11925,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11869,7 +11938,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11906,7 +11975,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11918,7 +11987,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11931,7 +12000,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11977,7 +12046,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11989,7 +12058,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12002,7 +12071,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -12016,7 +12085,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12028,7 +12097,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12041,7 +12110,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -12069,7 +12138,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12081,7 +12150,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12094,7 +12163,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -12121,7 +12190,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12133,7 +12202,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12146,7 +12215,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -12173,7 +12242,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12185,7 +12254,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12198,7 +12267,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -12269,7 +12338,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12281,7 +12350,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12294,7 +12363,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12356,7 +12425,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12368,7 +12437,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12381,7 +12450,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12605,7 +12674,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12617,7 +12686,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12630,7 +12699,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12667,7 +12736,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12679,7 +12748,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12692,7 +12761,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12823,7 +12892,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12835,7 +12904,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12848,7 +12917,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12892,7 +12961,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12904,7 +12973,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12917,7 +12986,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12962,7 +13031,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12974,7 +13043,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12987,7 +13056,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -13039,7 +13108,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13051,7 +13120,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13064,7 +13133,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -13116,7 +13185,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13128,7 +13197,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13141,7 +13210,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -13232,7 +13301,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13244,7 +13313,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13257,7 +13326,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -13284,7 +13353,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13296,7 +13365,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13309,7 +13378,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -13330,7 +13399,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13342,7 +13411,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13355,7 +13424,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13384,7 +13453,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13396,7 +13465,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13409,7 +13478,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *AccountSync) GetParts() []*AccountSync_Part {
@@ -13443,7 +13512,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13455,7 +13524,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13468,7 +13537,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13540,7 +13609,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13552,7 +13621,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13565,7 +13634,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13610,7 +13679,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13622,7 +13691,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13635,7 +13704,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13684,7 +13753,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13696,7 +13765,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13709,7 +13778,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13739,7 +13808,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13751,7 +13820,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13764,7 +13833,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13808,7 +13877,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13820,7 +13889,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13833,7 +13902,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13887,7 +13956,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13899,7 +13968,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13912,7 +13981,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13971,7 +14040,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13983,7 +14052,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13996,7 +14065,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -14063,7 +14132,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14075,7 +14144,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14088,7 +14157,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -14199,7 +14268,7 @@ type Advert struct {
 
 func (x *Advert) Reset() {
 	*x = Advert{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14211,7 +14280,7 @@ func (x *Advert) String() string {
 func (*Advert) ProtoMessage() {}
 
 func (x *Advert) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14224,7 +14293,7 @@ func (x *Advert) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Advert.ProtoReflect.Descriptor instead.
 func (*Advert) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Advert) GetChat() []byte {
@@ -14337,7 +14406,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14349,7 +14418,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14362,7 +14431,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14400,7 +14469,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14412,7 +14481,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14425,7 +14494,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14483,7 +14552,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14495,7 +14564,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14508,7 +14577,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14563,7 +14632,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14575,7 +14644,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14588,7 +14657,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14742,7 +14811,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14754,7 +14823,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14767,7 +14836,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14801,7 +14870,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14813,7 +14882,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14826,7 +14895,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14909,7 +14978,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14921,7 +14990,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14934,7 +15003,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -15018,7 +15087,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15030,7 +15099,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15043,7 +15112,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -15125,7 +15194,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15137,7 +15206,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15150,7 +15219,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15263,7 +15332,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15275,7 +15344,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15288,7 +15357,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15372,7 +15441,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15384,7 +15453,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15397,7 +15466,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15424,7 +15493,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15436,7 +15505,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15449,7 +15518,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15476,7 +15545,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15488,7 +15557,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15501,7 +15570,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15524,7 +15593,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15536,7 +15605,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15549,7 +15618,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15591,7 +15660,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15603,7 +15672,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15616,7 +15685,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15645,7 +15714,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15657,7 +15726,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15670,7 +15739,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15706,7 +15775,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15718,7 +15787,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15731,7 +15800,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15770,7 +15839,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15782,7 +15851,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15795,7 +15864,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15859,7 +15928,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15871,7 +15940,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15884,7 +15953,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15914,7 +15983,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15926,7 +15995,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15939,7 +16008,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15988,7 +16057,7 @@ type JourneyTiming struct {
 
 func (x *JourneyTiming) Reset() {
 	*x = JourneyTiming{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16000,7 +16069,7 @@ func (x *JourneyTiming) String() string {
 func (*JourneyTiming) ProtoMessage() {}
 
 func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16013,7 +16082,7 @@ func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyTiming.ProtoReflect.Descriptor instead.
 func (*JourneyTiming) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *JourneyTiming) GetWhat() uint32 {
@@ -16048,7 +16117,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16060,7 +16129,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16073,7 +16142,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -16101,7 +16170,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16113,7 +16182,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16126,7 +16195,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -16146,7 +16215,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16158,7 +16227,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16171,7 +16240,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -16199,7 +16268,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16211,7 +16280,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16224,7 +16293,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{191}
+	return file_demes_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16256,7 +16325,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16268,7 +16337,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16281,7 +16350,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{192}
+	return file_demes_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16350,7 +16419,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16362,7 +16431,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16375,7 +16444,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{193}
+	return file_demes_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16448,7 +16517,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16460,7 +16529,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16473,7 +16542,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{194}
+	return file_demes_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16521,7 +16590,7 @@ type ImportOffer_Import struct {
 
 func (x *ImportOffer_Import) Reset() {
 	*x = ImportOffer_Import{}
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16533,7 +16602,7 @@ func (x *ImportOffer_Import) String() string {
 func (*ImportOffer_Import) ProtoMessage() {}
 
 func (x *ImportOffer_Import) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16577,7 +16646,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16589,7 +16658,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16661,7 +16730,7 @@ type MoveAnswer_Chat struct {
 
 func (x *MoveAnswer_Chat) Reset() {
 	*x = MoveAnswer_Chat{}
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16673,7 +16742,7 @@ func (x *MoveAnswer_Chat) String() string {
 func (*MoveAnswer_Chat) ProtoMessage() {}
 
 func (x *MoveAnswer_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16741,7 +16810,7 @@ type MoveManifest_Value struct {
 
 func (x *MoveManifest_Value) Reset() {
 	*x = MoveManifest_Value{}
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16753,7 +16822,7 @@ func (x *MoveManifest_Value) String() string {
 func (*MoveManifest_Value) ProtoMessage() {}
 
 func (x *MoveManifest_Value) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16783,6 +16852,66 @@ func (x *MoveManifest_Value) GetHash() []byte {
 	return nil
 }
 
+type Mentions_Name struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Text          string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"` // as it stands after the @
+	Accounts      [][]byte               `protobuf:"bytes,2,rep,name=accounts,proto3" json:"accounts,omitempty"`
+	All           bool                   `protobuf:"varint,3,opt,name=all,proto3" json:"all,omitempty"` // every member; only by an admin
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Mentions_Name) Reset() {
+	*x = Mentions_Name{}
+	mi := &file_demes_proto_msgTypes[200]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Mentions_Name) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Mentions_Name) ProtoMessage() {}
+
+func (x *Mentions_Name) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[200]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Mentions_Name.ProtoReflect.Descriptor instead.
+func (*Mentions_Name) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{45, 0}
+}
+
+func (x *Mentions_Name) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *Mentions_Name) GetAccounts() [][]byte {
+	if x != nil {
+		return x.Accounts
+	}
+	return nil
+}
+
+func (x *Mentions_Name) GetAll() bool {
+	if x != nil {
+		return x.All
+	}
+	return false
+}
+
 type Excerpts_Reader struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -16793,7 +16922,7 @@ type Excerpts_Reader struct {
 
 func (x *Excerpts_Reader) Reset() {
 	*x = Excerpts_Reader{}
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16805,7 +16934,7 @@ func (x *Excerpts_Reader) String() string {
 func (*Excerpts_Reader) ProtoMessage() {}
 
 func (x *Excerpts_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16818,7 +16947,7 @@ func (x *Excerpts_Reader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Excerpts_Reader.ProtoReflect.Descriptor instead.
 func (*Excerpts_Reader) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82, 0}
+	return file_demes_proto_rawDescGZIP(), []int{83, 0}
 }
 
 func (x *Excerpts_Reader) GetDevice() []byte {
@@ -16835,18 +16964,88 @@ func (x *Excerpts_Reader) GetSealedKey() []byte {
 	return nil
 }
 
+// Mention names the people whom an event of the sender mentions or replies to.
+type PushMemo_Mention struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Seq           uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
+	Edited        *EventRef              `protobuf:"bytes,2,opt,name=edited,proto3" json:"edited,omitempty"` // the message, if the event is an edit
+	Accounts      [][]byte               `protobuf:"bytes,3,rep,name=accounts,proto3" json:"accounts,omitempty"`
+	All           bool                   `protobuf:"varint,4,opt,name=all,proto3" json:"all,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PushMemo_Mention) Reset() {
+	*x = PushMemo_Mention{}
+	mi := &file_demes_proto_msgTypes[202]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PushMemo_Mention) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PushMemo_Mention) ProtoMessage() {}
+
+func (x *PushMemo_Mention) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[202]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PushMemo_Mention.ProtoReflect.Descriptor instead.
+func (*PushMemo_Mention) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{84, 0}
+}
+
+func (x *PushMemo_Mention) GetSeq() uint64 {
+	if x != nil {
+		return x.Seq
+	}
+	return 0
+}
+
+func (x *PushMemo_Mention) GetEdited() *EventRef {
+	if x != nil {
+		return x.Edited
+	}
+	return nil
+}
+
+func (x *PushMemo_Mention) GetAccounts() [][]byte {
+	if x != nil {
+		return x.Accounts
+	}
+	return nil
+}
+
+func (x *PushMemo_Mention) GetAll() bool {
+	if x != nil {
+		return x.All
+	}
+	return false
+}
+
 // Mute is a person's choice for all their browsers.
 type PushMemo_Mute struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	UntilMs       int64                  `protobuf:"varint,1,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"` // 0: the chat is not muted; 2^63 - 1: for good
-	Stamp         uint64                 `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"`                    // of the choice; the highest counts
+	UntilMs       int64                  `protobuf:"varint,1,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`                // 0: the chat is not muted; 2^63 - 1: for good
+	Stamp         uint64                 `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"`                                   // of the choice; the highest counts
+	OnlyMentions  bool                   `protobuf:"varint,3,opt,name=only_mentions,json=onlyMentions,proto3" json:"only_mentions,omitempty"` // when it is not muted
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PushMemo_Mute) Reset() {
 	*x = PushMemo_Mute{}
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16858,7 +17057,7 @@ func (x *PushMemo_Mute) String() string {
 func (*PushMemo_Mute) ProtoMessage() {}
 
 func (x *PushMemo_Mute) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16871,7 +17070,7 @@ func (x *PushMemo_Mute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushMemo_Mute.ProtoReflect.Descriptor instead.
 func (*PushMemo_Mute) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83, 0}
+	return file_demes_proto_rawDescGZIP(), []int{84, 1}
 }
 
 func (x *PushMemo_Mute) GetUntilMs() int64 {
@@ -16888,6 +17087,13 @@ func (x *PushMemo_Mute) GetStamp() uint64 {
 	return 0
 }
 
+func (x *PushMemo_Mute) GetOnlyMentions() bool {
+	if x != nil {
+		return x.OnlyMentions
+	}
+	return false
+}
+
 type AccountSync_Part struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -16899,7 +17105,7 @@ type AccountSync_Part struct {
 
 func (x *AccountSync_Part) Reset() {
 	*x = AccountSync_Part{}
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16911,7 +17117,7 @@ func (x *AccountSync_Part) String() string {
 func (*AccountSync_Part) ProtoMessage() {}
 
 func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16924,7 +17130,7 @@ func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync_Part.ProtoReflect.Descriptor instead.
 func (*AccountSync_Part) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156, 0}
+	return file_demes_proto_rawDescGZIP(), []int{157, 0}
 }
 
 func (x *AccountSync_Part) GetName() string {
@@ -17224,7 +17430,7 @@ const file_demes_proto_rawDesc = "" +
 	"Restricted\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\fR\amessage\"\xbf\x03\n" +
+	"\amessage\x18\x03 \x01(\fR\amessage\"\xef\x03\n" +
 	"\x0eMessageContent\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12-\n" +
 	"\breply_to\x18\x02 \x01(\v2\x12.demes.v1.EventRefR\areplyTo\x12%\n" +
@@ -17236,8 +17442,15 @@ const file_demes_proto_rawDesc = "" +
 	"more_files\x18\xac\x02 \x03(\v2\x0e.demes.v1.FileR\tmoreFiles\x12\x1b\n" +
 	"\bfallback\x18\xf4\x03 \x01(\bR\bfallback\x12\x1d\n" +
 	"\tforwarded\x18\xbc\x05 \x01(\bR\tforwarded\x129\n" +
-	"\flink_preview\x18\xa0\x06 \x01(\v2\x15.demes.v1.LinkPreviewR\vlinkPreviewB\x15\n" +
-	"\x13_disappear_after_ms\"q\n" +
+	"\flink_preview\x18\xa0\x06 \x01(\v2\x15.demes.v1.LinkPreviewR\vlinkPreview\x12.\n" +
+	"\bmentions\x18\x05 \x01(\v2\x12.demes.v1.MentionsR\bmentionsB\x15\n" +
+	"\x13_disappear_after_ms\"\x83\x01\n" +
+	"\bMentions\x12-\n" +
+	"\x05names\x18\x01 \x03(\v2\x17.demes.v1.Mentions.NameR\x05names\x1aH\n" +
+	"\x04Name\x12\x12\n" +
+	"\x04text\x18\x01 \x01(\tR\x04text\x12\x1a\n" +
+	"\baccounts\x18\x02 \x03(\fR\baccounts\x12\x10\n" +
+	"\x03all\x18\x03 \x01(\bR\x03all\"q\n" +
 	"\vLinkPreview\x12\x10\n" +
 	"\x03url\x18\x01 \x01(\tR\x03url\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12 \n" +
@@ -17308,7 +17521,7 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"reduced_id\x18\f \x01(\fR\treducedId\x12!\n" +
 	"\freduced_size\x18\r \x01(\rR\vreducedSize\x12\x1a\n" +
-	"\bkey_hash\x18\xac\x02 \x01(\fR\akeyHash\"\x91\x02\n" +
+	"\bkey_hash\x18\xac\x02 \x01(\fR\akeyHash\"\xc1\x02\n" +
 	"\x05Amend\x12*\n" +
 	"\x06target\x18\x01 \x01(\v2\x12.demes.v1.EventRefR\x06target\x12\x14\n" +
 	"\x04edit\x18\x02 \x01(\tH\x00R\x04edit\x12\x18\n" +
@@ -17317,7 +17530,8 @@ const file_demes_proto_rawDesc = "" +
 	"\aunreact\x18\x05 \x01(\tH\x00R\aunreact\x12\x16\n" +
 	"\x05title\x18\x06 \x01(\tH\x00R\x05title\x12*\n" +
 	"\x06action\x18P \x01(\v2\x10.demes.v1.ActionH\x00R\x06action\x12,\n" +
-	"\x05board\x18\xf4\x03 \x01(\v2\x15.demes.v1.BoardChangeR\x05boardB\x06\n" +
+	"\x05board\x18\xf4\x03 \x01(\v2\x15.demes.v1.BoardChangeR\x05board\x12.\n" +
+	"\bmentions\x18\a \x01(\v2\x12.demes.v1.MentionsR\bmentionsB\x06\n" +
 	"\x04kind\"\xe5\x02\n" +
 	"\vBoardChange\x12\"\n" +
 	"\vdescription\x18\x01 \x01(\tH\x00R\vdescription\x12\x1a\n" +
@@ -17583,7 +17797,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Reader\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
 	"\n" +
-	"sealed_key\x18\x02 \x01(\fR\tsealedKey\"\xda\x05\n" +
+	"sealed_key\x18\x02 \x01(\fR\tsealedKey\"\xae\a\n" +
 	"\bPushMemo\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\fR\fsubscription\x12\x18\n" +
@@ -17608,10 +17822,17 @@ const file_demes_proto_rawDesc = "" +
 	"\x04test\x18\x11 \x01(\bR\x04test\x12\"\n" +
 	"\x04read\x18\x12 \x03(\v2\x0e.demes.v1.MarkR\x04read\x12+\n" +
 	"\x04mute\x18\x13 \x01(\v2\x17.demes.v1.PushMemo.MuteR\x04mute\x12,\n" +
-	"\adeleted\x18\x14 \x03(\v2\x12.demes.v1.EventRefR\adeleted\x1a7\n" +
+	"\adeleted\x18\x14 \x03(\v2\x12.demes.v1.EventRefR\adeleted\x126\n" +
+	"\bmentions\x18\x15 \x03(\v2\x1a.demes.v1.PushMemo.MentionR\bmentions\x1au\n" +
+	"\aMention\x12\x10\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12*\n" +
+	"\x06edited\x18\x02 \x01(\v2\x12.demes.v1.EventRefR\x06edited\x12\x1a\n" +
+	"\baccounts\x18\x03 \x03(\fR\baccounts\x12\x10\n" +
+	"\x03all\x18\x04 \x01(\bR\x03all\x1a\\\n" +
 	"\x04Mute\x12\x19\n" +
 	"\buntil_ms\x18\x01 \x01(\x03R\auntilMs\x12\x14\n" +
-	"\x05stamp\x18\x02 \x01(\x04R\x05stamp\"D\n" +
+	"\x05stamp\x18\x02 \x01(\x04R\x05stamp\x12#\n" +
+	"\ronly_mentions\x18\x03 \x01(\bR\fonlyMentions\"D\n" +
 	"\bServeAsk\x12\"\n" +
 	"\x04link\x18\x01 \x01(\v2\x0e.demes.v1.LinkR\x04link\x12\x14\n" +
 	"\x05setup\x18\x02 \x01(\fR\x05setup\"v\n" +
@@ -18373,7 +18594,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 202)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 205)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -18434,163 +18655,166 @@ var file_demes_proto_goTypes = []any{
 	(*Message)(nil),            // 56: demes.v1.Message
 	(*Restricted)(nil),         // 57: demes.v1.Restricted
 	(*MessageContent)(nil),     // 58: demes.v1.MessageContent
-	(*LinkPreview)(nil),        // 59: demes.v1.LinkPreview
-	(*Activity)(nil),           // 60: demes.v1.Activity
-	(*Call)(nil),               // 61: demes.v1.Call
-	(*CallStep)(nil),           // 62: demes.v1.CallStep
-	(*App)(nil),                // 63: demes.v1.App
-	(*Poll)(nil),               // 64: demes.v1.Poll
-	(*Action)(nil),             // 65: demes.v1.Action
-	(*AppUpdate)(nil),          // 66: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 67: demes.v1.AppPart
-	(*AppNotice)(nil),          // 68: demes.v1.AppNotice
-	(*Choice)(nil),             // 69: demes.v1.Choice
-	(*File)(nil),               // 70: demes.v1.File
-	(*Amend)(nil),              // 71: demes.v1.Amend
-	(*BoardChange)(nil),        // 72: demes.v1.BoardChange
-	(*Anew)(nil),               // 73: demes.v1.Anew
-	(*Portrait)(nil),           // 74: demes.v1.Portrait
-	(*EventRef)(nil),           // 75: demes.v1.EventRef
-	(*Entry)(nil),              // 76: demes.v1.Entry
-	(*Continuation)(nil),       // 77: demes.v1.Continuation
-	(*Stand)(nil),              // 78: demes.v1.Stand
-	(*StandBody)(nil),          // 79: demes.v1.StandBody
-	(*Lines)(nil),              // 80: demes.v1.Lines
-	(*State)(nil),              // 81: demes.v1.State
-	(*Instant)(nil),            // 82: demes.v1.Instant
-	(*MemberState)(nil),        // 83: demes.v1.MemberState
-	(*KeeperState)(nil),        // 84: demes.v1.KeeperState
-	(*GoneState)(nil),          // 85: demes.v1.GoneState
-	(*InviteState)(nil),        // 86: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 87: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 88: demes.v1.HistoryEnd
-	(*Base)(nil),               // 89: demes.v1.Base
-	(*EarlierEvent)(nil),       // 90: demes.v1.EarlierEvent
-	(*Retitled)(nil),           // 91: demes.v1.Retitled
-	(*Frame)(nil),              // 92: demes.v1.Frame
-	(*ServerOffer)(nil),        // 93: demes.v1.ServerOffer
-	(*PushResult)(nil),         // 94: demes.v1.PushResult
-	(*ExcerptKey)(nil),         // 95: demes.v1.ExcerptKey
-	(*Excerpts)(nil),           // 96: demes.v1.Excerpts
-	(*PushMemo)(nil),           // 97: demes.v1.PushMemo
-	(*ServeAsk)(nil),           // 98: demes.v1.ServeAsk
-	(*AccountFileAsk)(nil),     // 99: demes.v1.AccountFileAsk
-	(*SetupLink)(nil),          // 100: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 101: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 102: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 103: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 104: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 105: demes.v1.CallFeedback
-	(*DeletionsAsk)(nil),       // 106: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 107: demes.v1.Deletions
-	(*Deletion)(nil),           // 108: demes.v1.Deletion
-	(*Knock)(nil),              // 109: demes.v1.Knock
-	(*SignedHead)(nil),         // 110: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 111: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 112: demes.v1.ProofLetter
-	(*ContinueAsk)(nil),        // 113: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 114: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 115: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 116: demes.v1.Rejoin
-	(*Judge)(nil),              // 117: demes.v1.Judge
-	(*RevealAsk)(nil),          // 118: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 119: demes.v1.Revealed
-	(*Content)(nil),            // 120: demes.v1.Content
-	(*Raft)(nil),               // 121: demes.v1.Raft
-	(*Events)(nil),             // 122: demes.v1.Events
-	(*Appended)(nil),           // 123: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 124: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 125: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 126: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 127: demes.v1.Settled
-	(*Origin)(nil),             // 128: demes.v1.Origin
-	(*SettledEntry)(nil),       // 129: demes.v1.SettledEntry
-	(*Have)(nil),               // 130: demes.v1.Have
-	(*Power)(nil),              // 131: demes.v1.Power
-	(*PowerHeard)(nil),         // 132: demes.v1.PowerHeard
-	(*Version)(nil),            // 133: demes.v1.Version
-	(*Versions)(nil),           // 134: demes.v1.Versions
-	(*VersionKnown)(nil),       // 135: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 136: demes.v1.Fetch
-	(*Suspicion)(nil),          // 137: demes.v1.Suspicion
-	(*Latency)(nil),            // 138: demes.v1.Latency
-	(*Report)(nil),             // 139: demes.v1.Report
-	(*Status)(nil),             // 140: demes.v1.Status
-	(*StatusDelta)(nil),        // 141: demes.v1.StatusDelta
-	(*Cells)(nil),              // 142: demes.v1.Cells
-	(*Forward)(nil),            // 143: demes.v1.Forward
-	(*Forwarded)(nil),          // 144: demes.v1.Forwarded
-	(*Held)(nil),               // 145: demes.v1.Held
-	(*KnownMarks)(nil),         // 146: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 147: demes.v1.Delivered
-	(*Marks)(nil),              // 148: demes.v1.Marks
-	(*Positions)(nil),          // 149: demes.v1.Positions
-	(*Goodbye)(nil),            // 150: demes.v1.Goodbye
-	(*Handover)(nil),           // 151: demes.v1.Handover
-	(*HandoverBody)(nil),       // 152: demes.v1.HandoverBody
-	(*Typing)(nil),             // 153: demes.v1.Typing
-	(*Hint)(nil),               // 154: demes.v1.Hint
-	(*Realtime)(nil),           // 155: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 156: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 157: demes.v1.Mailbox
-	(*Letter)(nil),             // 158: demes.v1.Letter
-	(*LetterBody)(nil),         // 159: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 160: demes.v1.Acceptance
-	(*Slip)(nil),               // 161: demes.v1.Slip
-	(*Expulsion)(nil),          // 162: demes.v1.Expulsion
-	(*Subscription)(nil),       // 163: demes.v1.Subscription
-	(*Side)(nil),               // 164: demes.v1.Side
-	(*CouncilLetter)(nil),      // 165: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 166: demes.v1.VoterState
-	(*Dispatch)(nil),           // 167: demes.v1.Dispatch
-	(*Prepared)(nil),           // 168: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 169: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 170: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 171: demes.v1.FileLetter
-	(*FilePart)(nil),           // 172: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 173: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 174: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 175: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 176: demes.v1.Enclosed
-	(*Beat)(nil),               // 177: demes.v1.Beat
-	(*Hosting)(nil),            // 178: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 179: demes.v1.JoinAsk
-	(*Advert)(nil),             // 180: demes.v1.Advert
-	(*Admission)(nil),          // 181: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 182: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 183: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 184: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 185: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 186: demes.v1.AddedChat
-	(*Contact)(nil),            // 187: demes.v1.Contact
-	(*Ways)(nil),               // 188: demes.v1.Ways
-	(*Sleep)(nil),              // 189: demes.v1.Sleep
-	(*FileAsk)(nil),            // 190: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 191: demes.v1.ListChanges
-	(*ListRow)(nil),            // 192: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 193: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 194: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 195: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 196: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 197: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 198: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 199: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 200: demes.v1.JourneyAnswer
-	(*JourneyTiming)(nil),      // 201: demes.v1.JourneyTiming
-	(*JourneyPermit)(nil),      // 202: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 203: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 204: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 205: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 206: demes.v1.FileKnown
-	(*Link)(nil),               // 207: demes.v1.Link
-	(*DeviceLink)(nil),         // 208: demes.v1.DeviceLink
-	(*ImportOffer_Import)(nil), // 209: demes.v1.ImportOffer.Import
-	(*MoveAsk_Chat)(nil),       // 210: demes.v1.MoveAsk.Chat
-	(*MoveAnswer_Chat)(nil),    // 211: demes.v1.MoveAnswer.Chat
-	(*MoveManifest_Value)(nil), // 212: demes.v1.MoveManifest.Value
-	(*Excerpts_Reader)(nil),    // 213: demes.v1.Excerpts.Reader
-	(*PushMemo_Mute)(nil),      // 214: demes.v1.PushMemo.Mute
-	(*AccountSync_Part)(nil),   // 215: demes.v1.AccountSync.Part
+	(*Mentions)(nil),           // 59: demes.v1.Mentions
+	(*LinkPreview)(nil),        // 60: demes.v1.LinkPreview
+	(*Activity)(nil),           // 61: demes.v1.Activity
+	(*Call)(nil),               // 62: demes.v1.Call
+	(*CallStep)(nil),           // 63: demes.v1.CallStep
+	(*App)(nil),                // 64: demes.v1.App
+	(*Poll)(nil),               // 65: demes.v1.Poll
+	(*Action)(nil),             // 66: demes.v1.Action
+	(*AppUpdate)(nil),          // 67: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 68: demes.v1.AppPart
+	(*AppNotice)(nil),          // 69: demes.v1.AppNotice
+	(*Choice)(nil),             // 70: demes.v1.Choice
+	(*File)(nil),               // 71: demes.v1.File
+	(*Amend)(nil),              // 72: demes.v1.Amend
+	(*BoardChange)(nil),        // 73: demes.v1.BoardChange
+	(*Anew)(nil),               // 74: demes.v1.Anew
+	(*Portrait)(nil),           // 75: demes.v1.Portrait
+	(*EventRef)(nil),           // 76: demes.v1.EventRef
+	(*Entry)(nil),              // 77: demes.v1.Entry
+	(*Continuation)(nil),       // 78: demes.v1.Continuation
+	(*Stand)(nil),              // 79: demes.v1.Stand
+	(*StandBody)(nil),          // 80: demes.v1.StandBody
+	(*Lines)(nil),              // 81: demes.v1.Lines
+	(*State)(nil),              // 82: demes.v1.State
+	(*Instant)(nil),            // 83: demes.v1.Instant
+	(*MemberState)(nil),        // 84: demes.v1.MemberState
+	(*KeeperState)(nil),        // 85: demes.v1.KeeperState
+	(*GoneState)(nil),          // 86: demes.v1.GoneState
+	(*InviteState)(nil),        // 87: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 88: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 89: demes.v1.HistoryEnd
+	(*Base)(nil),               // 90: demes.v1.Base
+	(*EarlierEvent)(nil),       // 91: demes.v1.EarlierEvent
+	(*Retitled)(nil),           // 92: demes.v1.Retitled
+	(*Frame)(nil),              // 93: demes.v1.Frame
+	(*ServerOffer)(nil),        // 94: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 95: demes.v1.PushResult
+	(*ExcerptKey)(nil),         // 96: demes.v1.ExcerptKey
+	(*Excerpts)(nil),           // 97: demes.v1.Excerpts
+	(*PushMemo)(nil),           // 98: demes.v1.PushMemo
+	(*ServeAsk)(nil),           // 99: demes.v1.ServeAsk
+	(*AccountFileAsk)(nil),     // 100: demes.v1.AccountFileAsk
+	(*SetupLink)(nil),          // 101: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 102: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 103: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 104: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 105: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 106: demes.v1.CallFeedback
+	(*DeletionsAsk)(nil),       // 107: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 108: demes.v1.Deletions
+	(*Deletion)(nil),           // 109: demes.v1.Deletion
+	(*Knock)(nil),              // 110: demes.v1.Knock
+	(*SignedHead)(nil),         // 111: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 112: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 113: demes.v1.ProofLetter
+	(*ContinueAsk)(nil),        // 114: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 115: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 116: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 117: demes.v1.Rejoin
+	(*Judge)(nil),              // 118: demes.v1.Judge
+	(*RevealAsk)(nil),          // 119: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 120: demes.v1.Revealed
+	(*Content)(nil),            // 121: demes.v1.Content
+	(*Raft)(nil),               // 122: demes.v1.Raft
+	(*Events)(nil),             // 123: demes.v1.Events
+	(*Appended)(nil),           // 124: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 125: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 126: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 127: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 128: demes.v1.Settled
+	(*Origin)(nil),             // 129: demes.v1.Origin
+	(*SettledEntry)(nil),       // 130: demes.v1.SettledEntry
+	(*Have)(nil),               // 131: demes.v1.Have
+	(*Power)(nil),              // 132: demes.v1.Power
+	(*PowerHeard)(nil),         // 133: demes.v1.PowerHeard
+	(*Version)(nil),            // 134: demes.v1.Version
+	(*Versions)(nil),           // 135: demes.v1.Versions
+	(*VersionKnown)(nil),       // 136: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 137: demes.v1.Fetch
+	(*Suspicion)(nil),          // 138: demes.v1.Suspicion
+	(*Latency)(nil),            // 139: demes.v1.Latency
+	(*Report)(nil),             // 140: demes.v1.Report
+	(*Status)(nil),             // 141: demes.v1.Status
+	(*StatusDelta)(nil),        // 142: demes.v1.StatusDelta
+	(*Cells)(nil),              // 143: demes.v1.Cells
+	(*Forward)(nil),            // 144: demes.v1.Forward
+	(*Forwarded)(nil),          // 145: demes.v1.Forwarded
+	(*Held)(nil),               // 146: demes.v1.Held
+	(*KnownMarks)(nil),         // 147: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 148: demes.v1.Delivered
+	(*Marks)(nil),              // 149: demes.v1.Marks
+	(*Positions)(nil),          // 150: demes.v1.Positions
+	(*Goodbye)(nil),            // 151: demes.v1.Goodbye
+	(*Handover)(nil),           // 152: demes.v1.Handover
+	(*HandoverBody)(nil),       // 153: demes.v1.HandoverBody
+	(*Typing)(nil),             // 154: demes.v1.Typing
+	(*Hint)(nil),               // 155: demes.v1.Hint
+	(*Realtime)(nil),           // 156: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 157: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 158: demes.v1.Mailbox
+	(*Letter)(nil),             // 159: demes.v1.Letter
+	(*LetterBody)(nil),         // 160: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 161: demes.v1.Acceptance
+	(*Slip)(nil),               // 162: demes.v1.Slip
+	(*Expulsion)(nil),          // 163: demes.v1.Expulsion
+	(*Subscription)(nil),       // 164: demes.v1.Subscription
+	(*Side)(nil),               // 165: demes.v1.Side
+	(*CouncilLetter)(nil),      // 166: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 167: demes.v1.VoterState
+	(*Dispatch)(nil),           // 168: demes.v1.Dispatch
+	(*Prepared)(nil),           // 169: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 170: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 171: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 172: demes.v1.FileLetter
+	(*FilePart)(nil),           // 173: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 174: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 175: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 176: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 177: demes.v1.Enclosed
+	(*Beat)(nil),               // 178: demes.v1.Beat
+	(*Hosting)(nil),            // 179: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 180: demes.v1.JoinAsk
+	(*Advert)(nil),             // 181: demes.v1.Advert
+	(*Admission)(nil),          // 182: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 183: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 184: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 185: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 186: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 187: demes.v1.AddedChat
+	(*Contact)(nil),            // 188: demes.v1.Contact
+	(*Ways)(nil),               // 189: demes.v1.Ways
+	(*Sleep)(nil),              // 190: demes.v1.Sleep
+	(*FileAsk)(nil),            // 191: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 192: demes.v1.ListChanges
+	(*ListRow)(nil),            // 193: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 194: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 195: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 196: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 197: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 198: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 199: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 200: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 201: demes.v1.JourneyAnswer
+	(*JourneyTiming)(nil),      // 202: demes.v1.JourneyTiming
+	(*JourneyPermit)(nil),      // 203: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 204: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 205: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 206: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 207: demes.v1.FileKnown
+	(*Link)(nil),               // 208: demes.v1.Link
+	(*DeviceLink)(nil),         // 209: demes.v1.DeviceLink
+	(*ImportOffer_Import)(nil), // 210: demes.v1.ImportOffer.Import
+	(*MoveAsk_Chat)(nil),       // 211: demes.v1.MoveAsk.Chat
+	(*MoveAnswer_Chat)(nil),    // 212: demes.v1.MoveAnswer.Chat
+	(*MoveManifest_Value)(nil), // 213: demes.v1.MoveManifest.Value
+	(*Mentions_Name)(nil),      // 214: demes.v1.Mentions.Name
+	(*Excerpts_Reader)(nil),    // 215: demes.v1.Excerpts.Reader
+	(*PushMemo_Mention)(nil),   // 216: demes.v1.PushMemo.Mention
+	(*PushMemo_Mute)(nil),      // 217: demes.v1.PushMemo.Mute
+	(*AccountSync_Part)(nil),   // 218: demes.v1.AccountSync.Part
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -18603,13 +18827,13 @@ var file_demes_proto_depIdxs = []int32{
 	22,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
 	24,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
 	21,  // 9: demes.v1.AccountNews.import_offer:type_name -> demes.v1.ImportOffer
-	209, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
-	210, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
-	211, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
-	75,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
-	212, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
-	205, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
-	146, // 16: demes.v1.MoveManifest.marks:type_name -> demes.v1.KnownMarks
+	210, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
+	211, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	212, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
+	76,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
+	213, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
+	206, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
+	147, // 16: demes.v1.MoveManifest.marks:type_name -> demes.v1.KnownMarks
 	18,  // 17: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
 	30,  // 18: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
 	31,  // 19: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
@@ -18627,268 +18851,273 @@ var file_demes_proto_depIdxs = []int32{
 	46,  // 31: demes.v1.Removal.proof:type_name -> demes.v1.RemovalProof
 	18,  // 32: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
 	18,  // 33: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	75,  // 34: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	71,  // 35: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	70,  // 36: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	60,  // 37: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	70,  // 38: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	59,  // 39: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	64,  // 40: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	63,  // 41: demes.v1.Activity.app:type_name -> demes.v1.App
-	61,  // 42: demes.v1.Activity.call:type_name -> demes.v1.Call
-	1,   // 43: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	18,  // 44: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	69,  // 45: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	66,  // 46: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	67,  // 47: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	62,  // 48: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	68,  // 49: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	66,  // 50: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	75,  // 51: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	65,  // 52: demes.v1.Amend.action:type_name -> demes.v1.Action
-	72,  // 53: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	74,  // 54: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	157, // 55: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	73,  // 56: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
-	18,  // 57: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	14,  // 58: demes.v1.Entry.event:type_name -> demes.v1.Event
-	28,  // 59: demes.v1.Entry.record:type_name -> demes.v1.Record
-	17,  // 60: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	34,  // 61: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	78,  // 62: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	83,  // 63: demes.v1.State.members:type_name -> demes.v1.MemberState
-	85,  // 64: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	86,  // 65: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	33,  // 66: demes.v1.State.plan:type_name -> demes.v1.Rank
-	51,  // 67: demes.v1.State.settings:type_name -> demes.v1.Settings
-	82,  // 68: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	84,  // 69: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	42,  // 70: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
-	18,  // 71: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	82,  // 72: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	18,  // 73: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	18,  // 74: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	17,  // 75: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	81,  // 76: demes.v1.Base.state:type_name -> demes.v1.State
-	80,  // 77: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	14,  // 78: demes.v1.Base.found:type_name -> demes.v1.Event
-	91,  // 79: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	181, // 80: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	45,  // 81: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	91,  // 82: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	157, // 83: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	14,  // 84: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
-	14,  // 85: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	121, // 86: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	122, // 87: demes.v1.Frame.events:type_name -> demes.v1.Events
-	127, // 88: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	130, // 89: demes.v1.Frame.have:type_name -> demes.v1.Have
-	136, // 90: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	137, // 91: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	80,  // 92: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	113, // 93: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	138, // 94: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	140, // 95: demes.v1.Frame.status:type_name -> demes.v1.Status
-	150, // 96: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	151, // 97: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	156, // 98: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	153, // 99: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	148, // 100: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	123, // 101: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	114, // 102: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	115, // 103: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	116, // 104: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	117, // 105: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	118, // 106: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	119, // 107: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	110, // 108: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	109, // 109: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	106, // 110: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	107, // 111: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	155, // 112: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	131, // 113: demes.v1.Frame.power:type_name -> demes.v1.Power
-	132, // 114: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	101, // 115: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	157, // 116: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	207, // 117: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	188, // 118: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	170, // 119: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	186, // 120: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
-	93,  // 121: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	168, // 122: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	169, // 123: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	143, // 124: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	144, // 125: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	154, // 126: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 127: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 128: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	103, // 129: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	95,  // 130: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
-	94,  // 131: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	75,  // 132: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 133: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	213, // 134: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
-	16,  // 135: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
-	95,  // 136: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
-	96,  // 137: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
-	16,  // 138: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
-	214, // 139: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
-	75,  // 140: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
-	207, // 141: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	187, // 142: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 143: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	75,  // 144: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 145: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 146: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	102, // 147: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 148: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 149: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	108, // 150: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 151: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	179, // 152: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	110, // 153: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 154: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	110, // 155: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 156: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 157: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	75,  // 158: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	120, // 159: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	46,  // 160: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
-	151, // 161: demes.v1.Raft.handover:type_name -> demes.v1.Handover
-	14,  // 162: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 163: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	124, // 164: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	149, // 165: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	125, // 166: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	149, // 167: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	125, // 168: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	129, // 169: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 170: demes.v1.Settled.head:type_name -> demes.v1.Head
-	110, // 171: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	128, // 172: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	81,  // 173: demes.v1.Origin.state:type_name -> demes.v1.State
-	14,  // 174: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	28,  // 175: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 176: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 177: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 178: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 179: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	133, // 180: demes.v1.Have.version:type_name -> demes.v1.Version
-	46,  // 181: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
-	131, // 182: demes.v1.Have.power:type_name -> demes.v1.Power
-	135, // 183: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	133, // 184: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	139, // 185: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	145, // 186: demes.v1.Status.held:type_name -> demes.v1.Held
-	139, // 187: demes.v1.Status.reports:type_name -> demes.v1.Report
-	110, // 188: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	141, // 189: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	142, // 190: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 191: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	149, // 192: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	145, // 193: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	147, // 194: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	149, // 195: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 196: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 197: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	149, // 198: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	149, // 199: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 200: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	75,  // 201: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	75,  // 202: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	130, // 203: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 204: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	127, // 205: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	173, // 206: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	175, // 207: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	179, // 208: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	165, // 209: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	164, // 210: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	92,  // 211: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	149, // 212: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 213: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	160, // 214: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	161, // 215: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	112, // 216: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	125, // 217: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 218: demes.v1.Slip.head:type_name -> demes.v1.Head
-	175, // 219: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	157, // 220: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	162, // 221: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 222: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	175, // 223: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	46,  // 224: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
-	80,  // 225: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	166, // 226: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	127, // 227: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 228: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	92,  // 229: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	207, // 230: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	215, // 231: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
-	172, // 232: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	75,  // 233: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	174, // 234: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	106, // 235: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	174, // 236: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	174, // 237: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	129, // 238: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	120, // 239: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	107, // 240: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	90,  // 241: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	128, // 242: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	178, // 243: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 244: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	54,  // 245: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	183, // 246: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	207, // 247: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	186, // 248: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	186, // 249: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
-	180, // 250: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
-	19,  // 251: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	98,  // 252: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	99,  // 253: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 254: demes.v1.Advert.head:type_name -> demes.v1.Head
-	181, // 255: demes.v1.Advert.admission:type_name -> demes.v1.Admission
-	46,  // 256: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
-	10,  // 257: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	89,  // 258: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	187, // 259: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	185, // 260: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	180, // 261: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
-	18,  // 262: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 263: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	93,  // 264: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 265: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 266: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	187, // 267: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 268: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 269: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	195, // 270: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	203, // 271: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	196, // 272: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	199, // 273: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	191, // 274: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	191, // 275: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	25,  // 276: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
-	192, // 277: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 278: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 279: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 280: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 281: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	75,  // 282: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	202, // 283: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 284: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	201, // 285: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
-	204, // 286: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	206, // 287: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	187, // 288: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	187, // 289: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	23,  // 290: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
-	291, // [291:291] is the sub-list for method output_type
-	291, // [291:291] is the sub-list for method input_type
-	291, // [291:291] is the sub-list for extension type_name
-	291, // [291:291] is the sub-list for extension extendee
-	0,   // [0:291] is the sub-list for field type_name
+	76,  // 34: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	72,  // 35: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	71,  // 36: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	61,  // 37: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	71,  // 38: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	60,  // 39: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	59,  // 40: demes.v1.MessageContent.mentions:type_name -> demes.v1.Mentions
+	214, // 41: demes.v1.Mentions.names:type_name -> demes.v1.Mentions.Name
+	65,  // 42: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	64,  // 43: demes.v1.Activity.app:type_name -> demes.v1.App
+	62,  // 44: demes.v1.Activity.call:type_name -> demes.v1.Call
+	1,   // 45: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
+	18,  // 46: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	70,  // 47: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	67,  // 48: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	68,  // 49: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	63,  // 50: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	69,  // 51: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	67,  // 52: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	76,  // 53: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	66,  // 54: demes.v1.Amend.action:type_name -> demes.v1.Action
+	73,  // 55: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	59,  // 56: demes.v1.Amend.mentions:type_name -> demes.v1.Mentions
+	75,  // 57: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	158, // 58: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	74,  // 59: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	18,  // 60: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	14,  // 61: demes.v1.Entry.event:type_name -> demes.v1.Event
+	28,  // 62: demes.v1.Entry.record:type_name -> demes.v1.Record
+	17,  // 63: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	34,  // 64: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	79,  // 65: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	84,  // 66: demes.v1.State.members:type_name -> demes.v1.MemberState
+	86,  // 67: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	87,  // 68: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	33,  // 69: demes.v1.State.plan:type_name -> demes.v1.Rank
+	51,  // 70: demes.v1.State.settings:type_name -> demes.v1.Settings
+	83,  // 71: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	85,  // 72: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	42,  // 73: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
+	18,  // 74: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	83,  // 75: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	18,  // 76: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	18,  // 77: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	17,  // 78: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	82,  // 79: demes.v1.Base.state:type_name -> demes.v1.State
+	81,  // 80: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	14,  // 81: demes.v1.Base.found:type_name -> demes.v1.Event
+	92,  // 82: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	182, // 83: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	45,  // 84: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	92,  // 85: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	158, // 86: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	14,  // 87: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
+	14,  // 88: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	122, // 89: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	123, // 90: demes.v1.Frame.events:type_name -> demes.v1.Events
+	128, // 91: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	131, // 92: demes.v1.Frame.have:type_name -> demes.v1.Have
+	137, // 93: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	138, // 94: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	81,  // 95: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	114, // 96: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	139, // 97: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	141, // 98: demes.v1.Frame.status:type_name -> demes.v1.Status
+	151, // 99: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	152, // 100: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	157, // 101: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	154, // 102: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	149, // 103: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	124, // 104: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	115, // 105: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	116, // 106: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	117, // 107: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	118, // 108: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	119, // 109: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	120, // 110: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	111, // 111: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	110, // 112: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	107, // 113: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	108, // 114: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	156, // 115: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	132, // 116: demes.v1.Frame.power:type_name -> demes.v1.Power
+	133, // 117: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	102, // 118: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	158, // 119: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	208, // 120: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	189, // 121: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	171, // 122: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	187, // 123: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
+	94,  // 124: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	169, // 125: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	170, // 126: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	144, // 127: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	145, // 128: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	155, // 129: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 130: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 131: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	104, // 132: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	96,  // 133: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
+	95,  // 134: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	76,  // 135: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 136: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	215, // 137: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
+	16,  // 138: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
+	96,  // 139: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
+	97,  // 140: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
+	16,  // 141: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
+	217, // 142: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
+	76,  // 143: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
+	216, // 144: demes.v1.PushMemo.mentions:type_name -> demes.v1.PushMemo.Mention
+	208, // 145: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	188, // 146: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 147: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	76,  // 148: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 149: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 150: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	103, // 151: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 152: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 153: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	109, // 154: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 155: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	180, // 156: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	111, // 157: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 158: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	111, // 159: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 160: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 161: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	76,  // 162: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	121, // 163: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	46,  // 164: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
+	152, // 165: demes.v1.Raft.handover:type_name -> demes.v1.Handover
+	14,  // 166: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 167: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	125, // 168: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	150, // 169: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	126, // 170: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	150, // 171: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	126, // 172: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	130, // 173: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 174: demes.v1.Settled.head:type_name -> demes.v1.Head
+	111, // 175: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	129, // 176: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	82,  // 177: demes.v1.Origin.state:type_name -> demes.v1.State
+	14,  // 178: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	28,  // 179: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 180: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 181: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 182: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 183: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	134, // 184: demes.v1.Have.version:type_name -> demes.v1.Version
+	46,  // 185: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
+	132, // 186: demes.v1.Have.power:type_name -> demes.v1.Power
+	136, // 187: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	134, // 188: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	140, // 189: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	146, // 190: demes.v1.Status.held:type_name -> demes.v1.Held
+	140, // 191: demes.v1.Status.reports:type_name -> demes.v1.Report
+	111, // 192: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	142, // 193: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	143, // 194: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 195: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	150, // 196: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	146, // 197: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	148, // 198: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	150, // 199: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 200: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 201: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	150, // 202: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	150, // 203: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 204: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	76,  // 205: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	76,  // 206: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	131, // 207: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 208: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	128, // 209: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	174, // 210: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	176, // 211: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	180, // 212: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	166, // 213: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	165, // 214: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	93,  // 215: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	150, // 216: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 217: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	161, // 218: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	162, // 219: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	113, // 220: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	126, // 221: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 222: demes.v1.Slip.head:type_name -> demes.v1.Head
+	176, // 223: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	158, // 224: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	163, // 225: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 226: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	176, // 227: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	46,  // 228: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
+	81,  // 229: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	167, // 230: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	128, // 231: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 232: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	93,  // 233: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	208, // 234: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	218, // 235: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
+	173, // 236: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	76,  // 237: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	175, // 238: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	107, // 239: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	175, // 240: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	175, // 241: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	130, // 242: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	121, // 243: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	108, // 244: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	91,  // 245: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	129, // 246: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	179, // 247: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 248: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	54,  // 249: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	184, // 250: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	208, // 251: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	187, // 252: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	187, // 253: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
+	181, // 254: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
+	19,  // 255: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	99,  // 256: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	100, // 257: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 258: demes.v1.Advert.head:type_name -> demes.v1.Head
+	182, // 259: demes.v1.Advert.admission:type_name -> demes.v1.Admission
+	46,  // 260: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
+	10,  // 261: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	90,  // 262: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	188, // 263: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	186, // 264: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	181, // 265: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
+	18,  // 266: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 267: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	94,  // 268: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 269: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 270: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	188, // 271: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 272: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 273: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	196, // 274: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	204, // 275: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	197, // 276: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	200, // 277: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	192, // 278: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	192, // 279: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	25,  // 280: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
+	193, // 281: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 282: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 283: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 284: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 285: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	76,  // 286: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	203, // 287: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 288: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	202, // 289: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
+	205, // 290: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	207, // 291: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	188, // 292: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	188, // 293: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	23,  // 294: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
+	76,  // 295: demes.v1.PushMemo.Mention.edited:type_name -> demes.v1.EventRef
+	296, // [296:296] is the sub-list for method output_type
+	296, // [296:296] is the sub-list for method input_type
+	296, // [296:296] is the sub-list for extension type_name
+	296, // [296:296] is the sub-list for extension extendee
+	0,   // [0:296] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18911,18 +19140,18 @@ func file_demes_proto_init() {
 		(*KeeperChange_NewAddresses)(nil),
 	}
 	file_demes_proto_msgTypes[44].OneofWrappers = []any{}
-	file_demes_proto_msgTypes[46].OneofWrappers = []any{
+	file_demes_proto_msgTypes[47].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 		(*Activity_Call)(nil),
 	}
-	file_demes_proto_msgTypes[51].OneofWrappers = []any{
+	file_demes_proto_msgTypes[52].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 		(*Action_AppPart)(nil),
 		(*Action_CallStep)(nil),
 	}
-	file_demes_proto_msgTypes[57].OneofWrappers = []any{
+	file_demes_proto_msgTypes[58].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -18930,7 +19159,7 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[58].OneofWrappers = []any{
+	file_demes_proto_msgTypes[59].OneofWrappers = []any{
 		(*BoardChange_Description)(nil),
 		(*BoardChange_Picture)(nil),
 		(*BoardChange_Portrait)(nil),
@@ -18942,11 +19171,11 @@ func file_demes_proto_init() {
 		(*BoardChange_TimerS)(nil),
 		(*BoardChange_Anew)(nil),
 	}
-	file_demes_proto_msgTypes[62].OneofWrappers = []any{
+	file_demes_proto_msgTypes[63].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[78].OneofWrappers = []any{
+	file_demes_proto_msgTypes[79].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -18989,12 +19218,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[115].OneofWrappers = []any{
+	file_demes_proto_msgTypes[116].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[147].OneofWrappers = []any{
+	file_demes_proto_msgTypes[148].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -19008,7 +19237,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   202,
+			NumMessages:   205,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

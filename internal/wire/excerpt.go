@@ -18,8 +18,8 @@ import (
 // (spec/server.md#excerpts). web/src/push/excerpt.ts opens it, with what WebCrypto has.
 
 const (
-	// MaxExcerptReaders bounds the readers of an excerpt. A chat with more gets none.
-	MaxExcerptReaders = 32
+	// MaxExcerptReaders bounds the browsers that read an excerpt, so that a memo fits one note. A chat with more gets none.
+	MaxExcerptReaders = 128
 	// ExcerptKeyTTL is the longest life of an excerpt key, in ms.
 	ExcerptKeyTTL = 4 * WeekMs
 

@@ -5087,6 +5087,7 @@ export interface components {
         };
         TextNode: {
             accounts?: string[];
+            all?: boolean;
             children?: components["schemas"]["TextNode"][];
             hidden?: components["schemas"]["TextNode"][];
             href?: string;

@@ -22,6 +22,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/text/richtext"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -80,6 +81,9 @@ func New(
 		outbox: own, features: c.features, metadata: c.metadata, index: c.index, contents: c, aside: c.aside, fetcher: c.fetcher,
 	}
 	c.aside.views = c.views
+	c.outbox.SetMentionsOf(func(id demes.EventID) []richtext.Mention {
+		return c.views.mentionsIn(c.views.findWording(id, demes.EventID{}))
+	})
 	c.timers.restoreSchedule(nil)
 	return c
 }

@@ -119,6 +119,9 @@ func (vs *Views) fillContent(v *demes.MessageView, e *demes.Event, index uint64)
 		}
 	}
 	vs.showAmends(v, amends)
+	if current := wordingOf(journal.Entry{Event: e, Index: index}, content, amends); current.text == v.Text {
+		v.Tree = vs.treeOf(current)
+	}
 }
 
 // awaitsContentAfter reports whether keys or plaintext have yet to arrive for a committed event after index.

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/text/richtext"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -52,6 +53,7 @@ type Outbox struct {
 
 	isLeaveHeld    bool
 	requestedTimer func() (afterMs int64, isRequested bool) // nil: there are no requests
+	mentionsOf     func(demes.EventID) []richtext.Mention   // nil: an edit resolves all names anew
 }
 
 // New returns an empty outbox.
@@ -333,6 +335,7 @@ func (o *Outbox) SubmitContent(kind demes.Kind, content *wire.MessageContent, ke
 		return demes.EventID{}, err
 	}
 	content.DisappearAfterMs = o.timerFor(content)
+	o.addMentions(content)
 	plain, _ := wire.PutContent(o.facts.Config().Salt(), content)
 	if wire.ChangesChat(content.GetAmend()) {
 		o.out.Notify(session.Notice{Kind: session.NoticeMembers})

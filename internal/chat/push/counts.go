@@ -31,6 +31,7 @@ func (c counted) after(author demes.DeviceID, seq uint64) []uint64 {
 
 // countFor returns the number on a subscriber's notification.
 func (p *Pushes) countFor(s *subscriber) (count int) {
+	count = s.countMentions()
 	for author := range p.stored.Counted {
 		if !p.isBarred(s, author) {
 			count += len(p.stored.Counted.after(author, s.countsAfter(author)))
@@ -41,9 +42,18 @@ func (p *Pushes) countFor(s *subscriber) (count int) {
 
 // deleteMessage takes a message out of the counts and the owed pushes, if by may delete it.
 func (p *Pushes) deleteMessage(by demes.DeviceID, id demes.EventID) {
+	if !p.roster.MayAmend(by, id.Device, &wire.Amend{Kind: &wire.Amend_Delete{Delete: true}}, 0) {
+		return
+	}
+	for _, s := range p.stored.Subscribers {
+		wasMentioned := p.deleteMentions(s, func(m mention) bool { return m.Message == id })
+		if wasMentioned {
+			s.CorrectedAt = p.facts.Now().Wall
+		}
+	}
 	all := p.stored.Counted[id.Device]
 	at, isCounted := slices.BinarySearch(all, id.Seq)
-	if !isCounted || !p.roster.MayAmend(by, id.Device, &wire.Amend{Kind: &wire.Amend_Delete{Delete: true}}, 0) {
+	if !isCounted {
 		return
 	}
 	var previous uint64

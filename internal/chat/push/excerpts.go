@@ -69,7 +69,11 @@ func (p *Pushes) pruneExcerpts() {
 		isEarly := excerpts.GetSeq() > p.stored.Seen[author] && !p.roster.IsOut(author)
 		return !isEarly && !slices.ContainsFunc(excerpts.GetReaders(), func(r *wire.Excerpts_Reader) bool {
 			s := p.stored.Subscribers[wire.Device(r.GetDevice())]
-			return s != nil && s.Owed[author] == excerpts.GetSeq()
+			if s == nil {
+				return false
+			}
+			mention, _ := s.owedMention()
+			return s.Owed[author] == excerpts.GetSeq() || mention.Event == demes.EventID{Device: author, Seq: excerpts.GetSeq()}
 		})
 	})
 }

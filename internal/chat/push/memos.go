@@ -61,6 +61,9 @@ type pushBox struct {
 	Read    marks           `json:",omitempty"` // what the server knows the user to have read
 	Deleted []demes.EventID `json:",omitempty"` // the deletions that it has yet to hear of
 
+	Mentions  []Mention `json:",omitempty"` // that it has yet to hear of
+	Mentioned uint64    `json:",omitempty"` // the last event that had one
+
 	Given demes.Hash `json:",omitzero"` // of the last subscription that the server got, also if that was withdrawn
 
 	ExcerptKeys [][]byte `json:"PreviewKeys,omitempty"` // of the last offer, encoded and verified
@@ -299,12 +302,13 @@ func (n *Memos) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 	}
 	steps := n.addInvited(memo)
 	n.addRead(b, memo)
-	if b.Message == memo.Message { // otherwise a deletion could overtake its message
+	n.addMentions(keeper, b, memo)
+	if b.Message == memo.Message && len(b.Mentions) == len(memo.Mentions) { // otherwise a deletion could overtake its message
 		addDeleted(b, memo)
 	}
 	memo.Test = n.owesTest && memo.Subscription != nil
 	hasSettings := b.isOutOfStep || !bytes.Equal(settings, b.Settings)
-	hasMessage := memo.Message != 0 || memo.Excerpts != nil || len(memo.Deleted) > 0
+	hasMessage := memo.Message != 0 || memo.Excerpts != nil || len(memo.Deleted)+len(memo.Mentions) > 0
 	asksForPush := memo.Test || len(memo.Awaited)+len(steps) > 0
 	hasNews := hasSettings || hasMessage || asksForPush
 	wantsMessages := (!memo.Limited || memo.AwaitsFirst) && !n.isMuted()

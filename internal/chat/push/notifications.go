@@ -23,13 +23,14 @@ const (
 // delivery is a push that is under way, with the reasons that it ends.
 type delivery struct {
 	owed       marks
+	mentions   []mention
 	call       *ring
 	invitation *invitation // set if the notification is that of another chat, and so ends nothing else
 }
 
 // start queues a subscriber's next push.
 func (p *Pushes) start(d demes.DeviceID, s *subscriber, to *wire.Subscription) {
-	s.underWay = &delivery{owed: maps.Clone(s.Owed), call: s.Call}
+	s.underWay = &delivery{owed: maps.Clone(s.Owed), mentions: slices.Clone(s.Mentions), call: s.Call}
 	notification := p.notificationOf(d, s)
 	if notification.Step == StepInvited {
 		s.underWay.invitation = new(s.Invitations[len(s.Invitations)-1])
@@ -49,6 +50,10 @@ func (p *Pushes) notificationOf(d demes.DeviceID, s *subscriber) Notification {
 		notification.Step = StepAnswered
 	case len(s.Owed) > 0:
 		p.describeMessages(&notification, d, s)
+	case s.owesMention():
+		m, _ := s.owedMention()
+		notification.Count = p.countFor(s)
+		p.describeEvent(&notification, d, s, m.Event)
 	case s.Call != nil:
 		notification.From, notification.Count = s.Call.ID.Device.String(), p.countFor(s)
 		notification.CallBeganMs, notification.CallEnd = s.Call.BeganAt, s.Call.End
@@ -71,11 +76,16 @@ func (p *Pushes) describeMessages(notification *Notification, d demes.DeviceID, 
 		if !isOwed && len(s.Owed) > 0 {
 			continue
 		}
-		notification.From = author.String()
-		if excerpts := p.excerpts[author]; excerpts.GetSeq() == seq && s.ExcerptKey != nil {
-			notification.Seq, notification.Excerpt = seq, excerpts.For(d)
-		}
+		p.describeEvent(notification, d, s, demes.EventID{Device: author, Seq: seq})
 		return
+	}
+}
+
+// describeEvent adds an event's author, and its excerpt if there is one.
+func (p *Pushes) describeEvent(notification *Notification, d demes.DeviceID, s *subscriber, id demes.EventID) {
+	notification.From = id.Device.String()
+	if excerpts := p.excerpts[id.Device]; excerpts.GetSeq() == id.Seq && s.ExcerptKey != nil {
+		notification.Seq, notification.Excerpt = id.Seq, excerpts.For(d)
 	}
 }
 
@@ -126,6 +136,7 @@ func (s *subscriber) clearSent(sent *delivery) {
 	for author, seq := range sent.owed {
 		s.Announced.raise(author, seq)
 	}
+	s.markMentionsSent(sent.mentions)
 	if s.IsLimited && !s.AwaitsFirst {
 		clear(s.Owed)
 	}

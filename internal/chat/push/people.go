@@ -20,7 +20,13 @@ const Forever = math.MaxInt64
 type Mute struct {
 	Until int64  `json:",omitempty"` // Unix ms; 0: the chat is not muted
 	Stamp uint64 `json:",omitempty"` // orders the person's choices; 0: there was none
+
+	OnlyMentions bool `json:",omitempty"` // after Until, mentions get a push, and nothing else
 }
+
+func (m Mute) silencesMentions(now int64) bool { return now < m.Until }
+
+func (m Mute) silencesMessages(now int64) bool { return now < m.Until || m.OnlyMentions }
 
 // report is what a device has said of its person. Each device has its own, so that a stolen one's ends with its removal.
 type report struct {
@@ -43,8 +49,13 @@ func (p *Pushes) reportsFor(d demes.DeviceID) iter.Seq[*report] {
 	}
 }
 
-// isMuted reports whether a device's person has muted the chat for now.
+// isMuted reports whether a device's person wants no pushes for the chat now, except perhaps for mentions.
 func (p *Pushes) isMuted(d demes.DeviceID) bool {
+	return p.muteOf(d).silencesMessages(p.facts.Now().Wall)
+}
+
+// muteOf returns the newest choice of a device's person.
+func (p *Pushes) muteOf(d demes.DeviceID) Mute {
 	var newest report
 	for r := range p.reportsFor(d) {
 		order := cmp.Or(cmp.Compare(r.Mute.Stamp, newest.Mute.Stamp), cmp.Compare(r.MutedAt, newest.MutedAt), cmp.Compare(r.Mute.Until, newest.Mute.Until))
@@ -52,7 +63,7 @@ func (p *Pushes) isMuted(d demes.DeviceID) bool {
 			newest = *r
 		}
 	}
-	return p.facts.Now().Wall < newest.Mute.Until
+	return newest.Mute
 }
 
 // readBy returns up to where a device's person has read an author's messages. The server may not have those yet.
@@ -75,7 +86,7 @@ func (p *Pushes) recordReport(from demes.DeviceID, memo *wire.PushMemo) {
 	}
 	r := cmp.Or(p.stored.People[person][from], &report{})
 	p.stored.People[person][from], p.isDirty = r, true
-	if mute := (Mute{memo.GetMute().GetUntilMs(), memo.GetMute().GetStamp()}); memo.GetMute() != nil && mute != r.Mute {
+	if mute := (Mute{memo.GetMute().GetUntilMs(), memo.GetMute().GetStamp(), memo.GetMute().GetOnlyMentions()}); memo.GetMute() != nil && mute != r.Mute {
 		r.Mute, r.MutedAt = mute, p.facts.Now().Wall
 	}
 	for _, mark := range memo.GetRead() {

@@ -17,8 +17,8 @@
 //	memos.go          its subscription, and its messages that need a push
 //	reports.go        what its user has read, muted and deleted
 //
-// Both have a part in excerpts.go, the texts that authors seal for a push, and in results.go, the responses of the push
-// services.
+// Both have a part in excerpts.go, the texts that authors seal for a push, in mentions.go, whom a message is for, and in
+// results.go, the responses of the push services.
 package push
 
 import (
@@ -80,6 +80,7 @@ type Pushes struct {
 		Subscribers map[demes.DeviceID]*subscriber
 		Guests      map[demes.DeviceID]*Guest `json:",omitempty"`
 		Seen        marks                     // a message wakes once, by whichever route it comes first
+		Mentioned   marks                     `json:",omitempty"` // so does a mention
 		Authors     []demes.DeviceID          `json:",omitempty"` // by their last message, oldest first
 		Counted     counted                   `json:",omitempty"`
 		People      map[string]reports        `json:",omitempty"` // by account
@@ -125,6 +126,9 @@ func (p *Pushes) Step(from demes.DeviceID, raw []byte) {
 	}
 	p.addMessage(demes.EventID{Device: from, Seq: memo.GetMessage()}, mailedAckTimeout)
 	p.addExcerpts(from, memo.GetExcerpts())
+	for _, mention := range memo.GetMentions()[:min(len(memo.GetMentions()), maxMentions)] {
+		p.addMention(from, mention)
+	}
 	for _, deleted := range memo.GetDeleted()[:min(len(memo.GetDeleted()), maxDeleted)] {
 		p.deleteMessage(from, wire.GetRef(deleted))
 	}
@@ -178,6 +182,7 @@ func (p *Pushes) RecordOpen(d demes.DeviceID) {
 		s.updates = nil
 		p.isDirty = p.isDirty || s.CorrectedAt != 0
 		s.CorrectedAt, s.IsReadElsewhere = 0, false // its page counts for itself
+		p.deleteMentions(s, mention.isEdit)         // no memo acknowledges an edit
 	}
 	if s == nil || s.PausedUntil == 0 && !s.hasStep() {
 		return
@@ -225,6 +230,7 @@ func (p *Pushes) Review() {
 	p.reviewGuests()
 	for _, d := range demes.SortedDevices(p.stored.Subscribers) {
 		s := p.stored.Subscribers[d]
+		p.pruneMentions(d, s)
 		switch {
 		case !p.facts.State().IsMember(d) && p.stored.Guests[d] == nil:
 			p.unsubscribe(d)
@@ -275,7 +281,7 @@ func (p *Pushes) advance(d demes.DeviceID, s *subscriber) {
 		s.cancel()
 		p.isDirty = true
 	case s.nextAt() > now:
-	case isLinked && len(s.Owed) == 0:
+	case isLinked && len(s.Owed) == 0 && !s.owesMention():
 		s.DueAt = s.OwedAt + linkedStepTimeout
 	default:
 		p.start(d, s, subscription)

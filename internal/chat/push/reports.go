@@ -24,7 +24,7 @@ func (n *Memos) hasOtherBrowser() bool {
 	return false
 }
 
-func (n *Memos) isMuted() bool { return n.facts.Now().Wall < n.wish.Mute.Until }
+func (n *Memos) isMuted() bool { return n.wish.Mute.silencesMentions(n.facts.Now().Wall) }
 
 // muteToReport returns the user's choice, or nil if no browser needs it.
 func (n *Memos) muteToReport() *wire.PushMemo_Mute {
@@ -32,7 +32,7 @@ func (n *Memos) muteToReport() *wire.PushMemo_Mute {
 	if mute == (Mute{}) || n.wish.Subscription == nil && !n.hasOtherBrowser() {
 		return nil
 	}
-	return &wire.PushMemo_Mute{UntilMs: mute.Until, Stamp: mute.Stamp}
+	return &wire.PushMemo_Mute{UntilMs: mute.Until, Stamp: mute.Stamp, OnlyMentions: mute.OnlyMentions}
 }
 
 // RecordRead records that the user has read on. lastRead returns the last message that was read of each author, and is
@@ -75,10 +75,11 @@ func addDeleted(b *pushBox, memo *wire.PushMemo) {
 	}
 }
 
-// recordReported records that the server has a memo's read marks and deletions.
+// recordReported records that the server has a memo's read marks, deletions and mentions.
 func (b *pushBox) recordReported(memo *wire.PushMemo) {
 	for _, mark := range memo.GetRead() {
 		b.Read.raise(wire.Device(mark.GetDevice()), mark.GetSeq())
 	}
 	b.Deleted = slices.Delete(b.Deleted, 0, len(memo.GetDeleted()))
+	b.Mentions = slices.Delete(b.Mentions, 0, len(memo.GetMentions()))
 }

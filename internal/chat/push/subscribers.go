@@ -30,6 +30,7 @@ type subscriber struct {
 	Skipped     marks                   `json:",omitempty"` // up to where messages do not count, though it may lack them
 	Announced   marks                   `json:",omitempty"` // up to where it has had a push
 	Owed        marks                   // the messages that need a push
+	Mentions    []mention               `json:",omitempty"` // oldest first
 	AwaitedBy   map[demes.DeviceID]bool // the members who wait for it in this chat
 	IsForJoin   bool                    `json:",omitempty"` // one of them waits with a join
 	Invitations []invitation            `json:",omitempty"` // to other chats, oldest first
@@ -89,7 +90,9 @@ func (s *subscriber) nextAt() int64 {
 func (s *subscriber) hasStep() bool { return len(s.AwaitedBy)+len(s.Invitations) > 0 || s.IsAnswered }
 
 // isOwed reports whether there is a reason for a push.
-func (s *subscriber) isOwed() bool { return len(s.Owed) > 0 || s.hasStep() || s.Call != nil }
+func (s *subscriber) isOwed() bool {
+	return len(s.Owed) > 0 || s.owesMention() || s.hasStep() || s.Call != nil
+}
 
 func (s *subscriber) clearSteps() {
 	clear(s.AwaitedBy)
@@ -98,6 +101,7 @@ func (s *subscriber) clearSteps() {
 
 func (s *subscriber) cancel() {
 	clear(s.Owed)
+	s.markMentionsSent(s.Mentions)
 	s.clearSteps()
 	s.Call, s.DueAt = nil, 0
 }

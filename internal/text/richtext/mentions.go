@@ -26,9 +26,13 @@ func MayMention(text string) bool { return strings.ContainsAny(text, atSigns) }
 // Mentions reports whether a tree mentions an account.
 func Mentions(tree []demes.TextNode, account string) bool {
 	return slices.ContainsFunc(tree, func(node demes.TextNode) bool {
-		return slices.Contains(node.Accounts, account) || Mentions(node.Children, account) || Mentions(node.Hidden, account)
+		isMeant := node.All || slices.Contains(node.Accounts, account)
+		return isMeant || Mentions(node.Children, account) || Mentions(node.Hidden, account)
 	})
 }
+
+// MentionsAll reports whether a tree mentions everybody.
+func MentionsAll(tree []demes.TextNode) bool { return Mentions(tree, "") }
 
 // alias is one spelling by which a person can be mentioned.
 type alias struct {
@@ -167,6 +171,10 @@ func (w *writer) mention(text string) int {
 		return 0
 	}
 	length, meant := w.people.longest(name)
+	if known := w.longestResolved(name); len(known.Name) >= max(length, 1) {
+		w.add(demes.TextNode{Kind: demes.TextMention, Text: text[:size+len(known.Name)], Accounts: known.Accounts, All: known.IsAll})
+		return size + len(known.Name)
+	}
 	if length == 0 && sign == '@' && !isWord(w.before) {
 		length = len(strings.TrimRight(name[:span(name, inName)], ".-'\u00a0"))
 	}

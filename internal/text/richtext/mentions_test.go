@@ -88,3 +88,21 @@ func FuzzMentions(f *testing.F) {
 		}
 	})
 }
+
+func TestAResolvedTextReadsAsItsAuthorReadIt(t *testing.T) {
+	for text, want := range mentionCases {
+		got := strings.Join(marked(ParseResolved(text, Resolve(text, nil, crowd))), " ")
+		if got != want {
+			t.Errorf("%q mentions %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestAllMeansEverybodyOnlyAsAWholeName(t *testing.T) {
+	known, people := []Mention{{Name: Everybody, IsAll: true}}, []Person{{"a", "All"}, {"s", "All Stars"}}
+	for text, want := range map[string]bool{"@all": true, "hi @All!": true, "||@all||": true, "@allen": false, "@All Stars": false, "`@all`": false, "me@all": false} {
+		if got := MentionsAll(ParseResolved(text, Resolve(text, known, people))); got != want {
+			t.Errorf("%q mentions everybody: %t, want %t", text, got, want)
+		}
+	}
+}

@@ -21,13 +21,18 @@ const (
 
 // rules are what the tree of a text depends on.
 type rules struct {
-	version Version
-	people  aliases
+	version  Version
+	people   aliases
+	resolved []Mention // precede people
 }
 
 // Parse is like the function Parse, by this version.
 func (v Version) Parse(text string, people ...Person) []demes.TextNode {
-	tree := blocks(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), 0, rules{v, aliasesOf(people)})
+	return rules{version: v, people: aliasesOf(people)}.parse(text)
+}
+
+func (r rules) parse(text string) []demes.TextNode {
+	tree := blocks(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), 0, r)
 	oneParagraph := len(tree) == 1 && tree[0].Kind == demes.TextParagraph
 	if oneParagraph && len(tree[0].Children) == 1 && isPlain(tree[0].Children[0]) {
 		return nil

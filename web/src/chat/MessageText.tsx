@@ -14,8 +14,9 @@ import { Spoiler } from './Spoiler'
 /** The user's account, whose mentions stand out. */
 export const Mentioned = createContext('')
 
-function Mention({ text, accounts }: { text: string; accounts?: string[] }) {
+function Mention({ text, accounts, all }: { text: string; accounts?: string[]; all?: boolean }) {
   const mine = useContext(Mentioned)
+  if (all === true) return <bdi className="mention mention-you">{text}</bdi>
   const who = accounts === undefined || accounts.length === 0 ? null : accounts.includes(mine) ? 'you' : 'member'
   const person = { account: accounts?.length === 1 ? accounts[0] : undefined, name: text.replace(/^@/u, '') }
   return <PersonLink person={person}><bdi className={who === null ? undefined : `mention mention-${who}`}>{text}</bdi></PersonLink>
@@ -69,7 +70,7 @@ function Part({ node, around }: { node: TextNode; around: Direction }): ReactNod
     case 'struck': return <s>{parts(children, around)}</s>
     case 'code': return <code>{text}</code>
     case 'link': return <Link text={text} href={node.href ?? ''} />
-    case 'mention': return <Mention text={text} accounts={node.accounts} />
+    case 'mention': return <Mention text={text} accounts={node.accounts} all={node.all} />
     case 'text': return node.hidden === undefined ? withPhoneNumbers(text, around) : <Spoiler key={JSON.stringify(node.hidden)}>{parts(node.hidden, around)}</Spoiler>
   }
 }

@@ -19,6 +19,12 @@ it.each([
   expect(suggestionsFor(here, 'dev-me', before).suggestions.map(({ insert }) => insert)).toEqual(inserts)
 })
 
+it('offers @all only to an admin', () => {
+  const asAdmin = { ...here, me: 'dev-me', members: [member('me', { role: 'admin' }), ...here.members.slice(1)] }
+  expect(suggestionsFor(asAdmin, 'dev-me', '@al').suggestions.map(({ insert }) => insert)).toEqual(['@all'])
+  expect(suggestionsFor(here, 'dev-me', '@al').suggestions).toEqual([])
+})
+
 it('marks the mentions that the node names, and no others', () => {
   const children = [
     { kind: 'mention' as const, text: '@Dee', accounts: ['a', 'mine'] }, { kind: 'mention' as const, text: '@Rene', accounts: ['b'] }, { kind: 'mention' as const, text: '@me' },

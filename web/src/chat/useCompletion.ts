@@ -8,9 +8,12 @@ import { people } from '../state/people'
 import { fitting, IN_WORD } from '../text/fit'
 import { mentionName } from '../text/mentions'
 import { displayName, displayNames, displayTag } from '../text/namesakes'
-import { currentLanguage } from '../words/words'
+import { currentLanguage, t } from '../words/words'
 
 const SHOWN_LIMIT = 6
+
+/** The name with which an admin mentions all members. */
+const EVERYBODY = 'all'
 
 export interface Suggestion {
   /** The text that replaces what was typed. */
@@ -36,12 +39,13 @@ export function suggestionsFor(chat: Chat, me: string, before: string, names = d
   const [typed, start = ''] = UNFINISHED_MENTION.exec(before) ?? []
   if (typed === undefined) return { typed: '', suggestions: [] }
   const mentionable = people(chat, me).filter((person) => !person.you && mentionName(person.primary.name) !== '').map(({ primary }) => primary)
-  return {
-    typed,
-    suggestions: fitting(mentionable, start, 'begins', ({ name }) => name).slice(0, SHOWN_LIMIT).map((member) => (
-      { insert: `@${mentionName(member.name, displayTag(names, member))}`, icon: '@', label: displayName(names, member) }
-    )),
-  }
+  const members = fitting(mentionable, start, 'begins', ({ name }) => name).map((member) => (
+    { insert: `@${mentionName(member.name, displayTag(names, member))}`, icon: '@', label: displayName(names, member) }
+  ))
+  const isAdmin = chat.members.some(({ device, role }) => device === me && role !== 'member')
+  const offersAll = isAdmin && mentionable.length > 1 && start !== '' && EVERYBODY.startsWith(start.toLowerCase())
+  const everybody = offersAll ? [{ insert: `@${EVERYBODY}`, icon: '@', label: t('{name} (notifies everybody)', { name: EVERYBODY }) }] : []
+  return { typed, suggestions: [...members, ...everybody].slice(0, SHOWN_LIMIT) }
 }
 
 interface CompletionOptions {
