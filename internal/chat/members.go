@@ -23,6 +23,9 @@ func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, as
 	if ask.GetRequest() != nil {
 		answer = c.membership.JoinServer().HandleJoin(from, address, ask)
 	}
+	if c.membership.IsAdmitted(from) && !ask.GetReturns() {
+		c.hosting.RecordGuest(ask.GetBeganMs())
+	}
 	answer.Advert = advert
 	if base := answer.GetBase(); base != nil && c.facts.State().IsMember(from) {
 		mayHaveGap := advert != nil || c.skipsEntries(base, from)

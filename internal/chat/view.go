@@ -56,6 +56,11 @@ func (c *Chat) View() demes.ChatView {
 		}
 		v.Succession = append(v.Succession, rank)
 	}
+	if steady := c.hosting.ResolveSteadyHost(shown.SteadyHost()); !steady.IsZero() && !c.facts.Gone() {
+		v.SteadyHost = c.roster.PeerView(steady)
+	}
+	v.GuestsWaited = v.SteadyHost == nil && c.hosting.NeedsSteadyHost()
+	v.JoinedAfter = c.changes.JoinedAfter()
 	v.Next, v.HostChanges = nextHost(c, host, known), c.elections.Views()
 	if c.facts.Mode() == demes.ModeProvisional && !c.facts.IsOutdated() && !c.facts.Gone() {
 		absent := c.hosts.WaitsFor()

@@ -83,6 +83,7 @@ func (s *gateScene) attempts(cert *wire.DeviceCert) []attempt {
 		one("Amend.title", "board export", &content{Amend: &wire.Amend{Kind: &wire.Amend_Title{Title: "Mine"}}}),
 		one("BoardChange.description", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Description{Description: "mine"}})),
 		one("BoardChange.web_app", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_WebApp{WebApp: "https://mine.example/"}})),
+		one("BoardChange.steady_host", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_SteadyHost{SteadyHost: cert.GetDevice()}})),
 		one("BoardChange.anew", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Anew{Anew: &wire.Anew{Chat: make([]byte, 32)}}})),
 		one("BoardChange.picture", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Picture{Picture: picture.Bytes()}})),
 		one("BoardChange.portrait", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Portrait{Portrait: &wire.Portrait{Cert: cert, Picture: picture.Bytes(), ChosenMs: 1}}})),
@@ -125,7 +126,7 @@ func (s *gateScene) look() map[string]string {
 	v := ann.chat(s.id)
 	add("unread", v.Desk.Unread)
 	add("timer", v.Settings.DisappearAfterS)
-	add("board", v.Title, v.Description, v.Picture, v.Pins, v.Mailbox, v.Settings.AdminsPost, v.Settings.History, v.WebApp, v.Anew != nil, ann.memberOf(s.id, s.ben.device()).Picture)
+	add("board", v.Title, v.Description, v.Picture, v.Pins, v.Mailbox, v.Settings.AdminsPost, v.Settings.History, v.WebApp, v.Anew != nil, v.SteadyHost != nil, ann.memberOf(s.id, s.ben.device()).Picture)
 	add("search", slices.Sorted(slices.Values([]byte(ann.finds(demes.SearchQuery{Text: "duck"}))))) // hits of one moment have no order
 	links, linksErr := ann.Gallery(ctx, s.id, demes.GalleryLinks, 0, 100)
 	files, filesErr := ann.Files(ctx, s.id)
@@ -204,7 +205,9 @@ func TestTheGate(t *testing.T) {
 			block(s)
 			s.ben.w.letIn(s.id, s.ben, s.ben.w.add("Cy"))
 		}, only("Amend.delete, his", "BoardChange.admins_post"), ""},
-		{"blocked in a group", "Ben Ann Cy", block, func(name string) bool { return name != "Amend.delete, hers" }, "notifications typing rings realtime"},
+		{"blocked in a group", "Ben Ann Cy", block, func(name string) bool {
+			return name != "Amend.delete, hers" && name != "BoardChange.steady_host" // three vote there
+		}, "notifications typing rings realtime"},
 		{"not allowed to post", "Ann Ben", func(s *gateScene) {
 			s.ann.ok(s.ann.SetSettings(ctx, s.id, demes.SettingsChange{AdminsPost: new(true)}))
 		}, only("Amend.react", "Amend.unreact", "Amend.delete, his", "Action", "BoardChange.portrait", "BoardChange.mailbox", "Frame.mailbox", "Frame.realtime"), "notifications"},

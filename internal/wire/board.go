@@ -75,6 +75,8 @@ func checkBoard(a *Amend) error {
 		valid = valid && ValidPicture(kind.Portrait.GetPicture()) && kind.Portrait.GetChosenMs() > 0
 	case *BoardChange_Mailbox:
 		valid = valid && ValidMailbox(kind.Mailbox)
+	case *BoardChange_SteadyHost:
+		valid = valid && (len(kind.SteadyHost) == 0 || len(kind.SteadyHost) == len(demes.DeviceID{}))
 	case *BoardChange_Anew:
 		valid = valid && validAnew(kind.Anew)
 	case nil: // of a newer release

@@ -5099,6 +5099,7 @@ type BoardChange struct {
 	//	*BoardChange_History
 	//	*BoardChange_WebApp
 	//	*BoardChange_TimerS
+	//	*BoardChange_SteadyHost
 	//	*BoardChange_Anew
 	Kind          isBoardChange_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
@@ -5223,6 +5224,15 @@ func (x *BoardChange) GetTimerS() uint32 {
 	return 0
 }
 
+func (x *BoardChange) GetSteadyHost() []byte {
+	if x != nil {
+		if x, ok := x.Kind.(*BoardChange_SteadyHost); ok {
+			return x.SteadyHost
+		}
+	}
+	return nil
+}
+
 func (x *BoardChange) GetAnew() *Anew {
 	if x != nil {
 		if x, ok := x.Kind.(*BoardChange_Anew); ok {
@@ -5272,6 +5282,10 @@ type BoardChange_TimerS struct {
 	TimerS uint32 `protobuf:"varint,9,opt,name=timer_s,json=timerS,proto3,oneof"` // requests this timer in a private chat; 0: off
 }
 
+type BoardChange_SteadyHost struct {
+	SteadyHost []byte `protobuf:"bytes,20,opt,name=steady_host,json=steadyHost,proto3,oneof"` // the device that keeps the only vote (log.md#the-steady-host); empty: none
+}
+
 type BoardChange_Anew struct {
 	Anew *Anew `protobuf:"bytes,30,opt,name=anew,proto3,oneof"`
 }
@@ -5293,6 +5307,8 @@ func (*BoardChange_History) isBoardChange_Kind() {}
 func (*BoardChange_WebApp) isBoardChange_Kind() {}
 
 func (*BoardChange_TimerS) isBoardChange_Kind() {}
+
+func (*BoardChange_SteadyHost) isBoardChange_Kind() {}
 
 func (*BoardChange_Anew) isBoardChange_Kind() {}
 
@@ -17532,7 +17548,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06action\x18P \x01(\v2\x10.demes.v1.ActionH\x00R\x06action\x12,\n" +
 	"\x05board\x18\xf4\x03 \x01(\v2\x15.demes.v1.BoardChangeR\x05board\x12.\n" +
 	"\bmentions\x18\a \x01(\v2\x12.demes.v1.MentionsR\bmentionsB\x06\n" +
-	"\x04kind\"\xe5\x02\n" +
+	"\x04kind\"\x88\x03\n" +
 	"\vBoardChange\x12\"\n" +
 	"\vdescription\x18\x01 \x01(\tH\x00R\vdescription\x12\x1a\n" +
 	"\apicture\x18\x02 \x01(\fH\x00R\apicture\x120\n" +
@@ -17543,7 +17559,9 @@ const file_demes_proto_rawDesc = "" +
 	"\amailbox\x18\x06 \x01(\v2\x11.demes.v1.MailboxH\x00R\amailbox\x12\x1a\n" +
 	"\ahistory\x18\a \x01(\bH\x00R\ahistory\x12\x19\n" +
 	"\aweb_app\x18\b \x01(\tH\x00R\x06webApp\x12\x19\n" +
-	"\atimer_s\x18\t \x01(\rH\x00R\x06timerS\x12$\n" +
+	"\atimer_s\x18\t \x01(\rH\x00R\x06timerS\x12!\n" +
+	"\vsteady_host\x18\x14 \x01(\fH\x00R\n" +
+	"steadyHost\x12$\n" +
 	"\x04anew\x18\x1e \x01(\v2\x0e.demes.v1.AnewH\x00R\x04anewB\x06\n" +
 	"\x04kind\"4\n" +
 	"\x04Anew\x12\x12\n" +
@@ -19169,6 +19187,7 @@ func file_demes_proto_init() {
 		(*BoardChange_History)(nil),
 		(*BoardChange_WebApp)(nil),
 		(*BoardChange_TimerS)(nil),
+		(*BoardChange_SteadyHost)(nil),
 		(*BoardChange_Anew)(nil),
 	}
 	file_demes_proto_msgTypes[63].OneofWrappers = []any{

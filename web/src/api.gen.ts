@@ -2799,6 +2799,8 @@ export interface components {
             gaps?: number[];
             /** Format: int64 */
             generation: number;
+            /** @description Guests have waited long for the phone that has the only vote, and the user is an admin. Suggest hand-over with stay. */
+            guests_waited?: boolean;
             head: components["schemas"]["Head"];
             history?: components["schemas"]["Progress"];
             host: components["schemas"]["Peer"] | null;
@@ -2807,6 +2809,11 @@ export interface components {
             id: string;
             invited?: components["schemas"]["Person"][];
             invited_by_mail?: boolean;
+            /**
+             * Format: int64
+             * @description The position of the last message before this device joined. A bot begins after it.
+             */
+            joined_after?: number;
             /** @description People whom a member has let in, and members who come with a new device. That takes effect with those in waiting_for. */
             joining?: components["schemas"]["Person"][];
             keys: components["schemas"]["Keys"];
@@ -2872,6 +2879,8 @@ export interface components {
             settings: components["schemas"]["Settings"];
             /** @description The one thing to tell the user about delivery. Missing while nothing waits. */
             status?: components["schemas"]["Status"];
+            /** @description An admin has given the only vote to this device, which stays on. It may have yet to get it. */
+            steady_host?: components["schemas"]["Peer"];
             succession: components["schemas"]["Rank"][];
             /** @description The id of the chat that replaces this one, once the user has accepted that. This one then takes no new contents or invites, only deletions. */
             successor?: string;
@@ -3310,6 +3319,8 @@ export interface components {
         HandoverInputBody: {
             /** @description The device that is to host. Default: the next one in line. */
             device?: string;
+            /** @description For admins: the device is installed and stays on. It gets the only vote, and keeps it until an admin hands over again. */
+            stay?: boolean;
         };
         Head: {
             /** Format: int64 */

@@ -323,16 +323,20 @@ type handoverInput struct {
 	route.ChatPath
 	Body *struct {
 		Device string `json:"device,omitempty" maxLength:"256" doc:"The device that is to host. Default: the next one in line."`
+		Stay   bool   `json:"stay,omitempty" doc:"For admins: the device is installed and stays on. It gets the only vote, and keeps it until an admin hands over again."`
 	}
 }
 
 func handOver(ctx context.Context, n *node.Node, in *handoverInput) (*route.Empty, error) {
-	if in.Body == nil || in.Body.Device == "" {
+	if in.Body == nil || in.Body.Device == "" && !in.Body.Stay {
 		return route.Done(n.Handover(ctx, in.ChatID(), nil))
 	}
 	device, err := deviceID(in.Body.Device)
 	if err != nil {
 		return nil, err
+	}
+	if in.Body.Stay {
+		return route.Done(n.SetSteadyHost(ctx, in.ChatID(), device))
 	}
 	return route.Done(n.Handover(ctx, in.ChatID(), &device))
 }

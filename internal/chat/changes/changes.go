@@ -132,6 +132,19 @@ func (c *Changes) recordOwnJoin(state *ledger.State) {
 	}
 }
 
+// JoinedAfter returns the position of the last message before this device joined, or 0.
+func (c *Changes) JoinedAfter() uint64 {
+	me := c.facts.State().Members[c.facts.Self()]
+	if me == nil {
+		return 0
+	}
+	at := c.find(me.SinceIndex)
+	if at == len(c.records) || c.records[at].index != me.SinceIndex || len(c.records[at].Changes) == 0 {
+		return 0
+	}
+	return c.records[at].Changes[0].AfterPosition
+}
+
 // RecordPersonsJoin stores the "joined" notice of the user's first device, if state is the one right after that join.
 func (c *Changes) RecordPersonsJoin(state *ledger.State) {
 	first := state.FirstDeviceOf(c.facts.State().AccountOf(c.facts.Self()))

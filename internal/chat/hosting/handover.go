@@ -46,8 +46,18 @@ func (h *Hosting) nextSuccessor(cause wire.HostRecord_Cause) (next demes.DeviceI
 }
 
 // Handover transfers Raft leadership to the target member. If target is nil, the best candidate is chosen. On a
-// follower, Handover forwards the request to the leader.
+// follower, Handover forwards the request to the leader. It ends the choice of a steady host, which only admins may.
 func (h *Hosting) Handover(target *demes.DeviceID) error {
+	if err := h.checkMayMoveVote(h.facts.Self(), target); err != nil {
+		return err
+	}
+	if err := h.requestHandover(target); err != nil {
+		return err
+	}
+	return h.endSteady(target)
+}
+
+func (h *Hosting) requestHandover(target *demes.DeviceID) error {
 	host, known := h.hosts.CurrentHost()
 	switch {
 	case !known || !h.facts.State().Live:
@@ -102,6 +112,9 @@ func (h *Hosting) StepHandoverAsk(from demes.DeviceID, m *wire.HandoverAsk) erro
 			return nil
 		}
 		to = &d
+	}
+	if h.checkMayMoveVote(from, to) != nil {
+		return nil
 	}
 	h.movedAt = h.facts.Now().Mono
 	return h.handoverAsHost(to)

@@ -52,6 +52,7 @@ type Hosting struct {
 	keys      *keys.Keys
 	proofs    *proof.Proofs
 	elections *elections.Elections
+	board     Board // may be nil
 
 	links session.PerPeer[link]
 
@@ -91,6 +92,8 @@ type Hosting struct {
 	yielding    yielding
 	heirRetryAt int64 // Mono ms before which no further handover to the heir begins
 	movedAt     int64 // Mono ms of the last handover that a member requested
+
+	hasDelayedGuest bool // in this run, a guest had waited for longGuestWait
 
 	// The host's status for all members.
 	statusSent   bool   // nothing but the matrix has changed since the last status

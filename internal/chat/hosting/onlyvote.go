@@ -24,6 +24,9 @@ func (h *Hosting) MayTakeOver(d demes.DeviceID) bool {
 	if !h.votesAlone() {
 		return true
 	}
+	if steady := h.SteadyHost(); !steady.IsZero() {
+		return d == steady
+	}
 	if heir, found := h.heir(); found && d == heir {
 		return true
 	}
@@ -42,7 +45,8 @@ func (h *Hosting) MayTakeOver(d demes.DeviceID) bool {
 // passes the vote only to one that comes twice as often, so it seldom moves.
 func (h *Hosting) heir() (heir demes.DeviceID, found bool) {
 	state, self, seen := h.facts.State(), h.facts.Self(), h.peers.Attendance()
-	if !h.votesAlone() || !state.IsMember(self) || h.holdsVoteByRequest() {
+	isChosen := h.holdsVoteByRequest() || !h.SteadyHost().IsZero()
+	if !h.votesAlone() || !state.IsMember(self) || isChosen {
 		return heir, false
 	}
 	need := seen.Days(self)

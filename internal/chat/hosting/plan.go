@@ -42,6 +42,7 @@ func (h *Hosting) ManageCouncil() {
 	if leaving || h.beingRemoved[h.facts.Self()] {
 		h.Depart()
 	} else if h.facts.State().Live && !h.isRestoringKeys() {
+		h.handOverToSteady()
 		h.yield()
 	}
 	switch founder := h.facts.State().Founder; {

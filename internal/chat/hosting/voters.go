@@ -73,6 +73,9 @@ func (vs *Voters) WantedVoters() []demes.DeviceID {
 	if rest := slices.DeleteFunc(slices.Clone(voters), vs.forgotVotes); len(rest) < len(voters) {
 		return rest // they have forgotten how they voted; once off the council, they can get a new vote
 	}
+	if len(voters) == 1 && !vs.hosting.SteadyHost().IsZero() {
+		return voters
+	}
 	urgent := len(voters) == 1 || slices.ContainsFunc(voters, func(d demes.DeviceID) bool { return vs.hosting.beingRemoved[d] })
 	var stay, come, absent, away []demes.DeviceID
 	for _, d := range vs.peers.Succession() {

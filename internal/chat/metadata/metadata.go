@@ -32,7 +32,8 @@ type Metadata struct {
 	changes      *changes.Changes
 	eraseContent func(demes.EventID) // deletes the content of a superseded change
 
-	onMailboxChange func(e *demes.Event, says *wire.Mailbox, index uint64) // nil: no callback is set
+	onMailboxChange    func(e *demes.Event, says *wire.Mailbox, index uint64) // nil: no callback is set
+	onSteadyHostChange func()                                                 // likewise
 
 	title         Title             // if it was changed
 	board         map[part]posting  // the current change of each field
@@ -81,7 +82,8 @@ const (
 	partTimer       part = "asked-timer"
 	partAnew        part = "anew"
 	partWebApp      part = "browser-app" // sorts before the portraits, which may be cut off
-	portraitPrefix       = "portrait:"   // followed by an account
+	partSteadyHost  part = "host"
+	portraitPrefix       = "portrait:" // followed by an account
 )
 
 // maxBoard limits the size of the board in a base (join snapshot) or a frame, in bytes. The portraits of 120
@@ -111,6 +113,8 @@ func newPosting(e *demes.Event, plain []byte, says *wire.BoardChange, index uint
 		p.part = partAdminsPost
 	case *wire.BoardChange_History:
 		p.part = partHistory
+	case *wire.BoardChange_SteadyHost:
+		p.part = partSteadyHost
 	case *wire.BoardChange_Anew:
 		p.part = partAnew
 	case *wire.BoardChange_TimerS:
@@ -160,6 +164,9 @@ func (md *Metadata) Apply(e *demes.Event, a *wire.Amend, index uint64) {
 		md.onMailboxChange(e, box, index)
 	}
 	p := newPosting(e, e.Plain, a.GetBoard(), index)
+	if p.part == partSteadyHost && md.onSteadyHostChange != nil {
+		md.onSteadyHostChange()
+	}
 	if p.part == partAdminsPost {
 		md.recordAdminsPost(index, p.change.GetAdminsPost())
 	}

@@ -17,13 +17,21 @@ import (
 
 // Handover makes "demes chat handover".
 func Handover(p *task.Program) *cobra.Command {
-	return p.ChatCommand(&cobra.Command{
+	var stay bool
+	cmd := p.ChatCommand(&cobra.Command{
 		Use:   "handover [MEMBER]",
 		Short: "Let another member host the chat",
-		Long:  "Let another member host the chat. Without a name, it is the next one in line.",
-		Args:  cmdline.AtMostOne("member"),
+		Long: `Let another member host the chat. Without a name, it is the next one in line.
+
+With --stay, an admin gives the chat's only vote to a member that is always on.
+Joins and removals then wait for no phone. That member, and whoever controls its
+computer, reads the chat. It keeps the vote until an admin hands over again.`,
+		Args: cmdline.AtMostOne("member"),
 	}, func(ctx context.Context, t *task.Task) error {
-		body := map[string]string{}
+		body := map[string]any{"stay": stay}
+		if stay && len(t.Args) == 0 {
+			return console.Usagef("--stay needs a member; see: demes chat handover --help")
+		}
 		if len(t.Args) == 1 {
 			to, err := choose.Peer(devicesIn(t.Chat), t.Args[0], "member")
 			if err != nil {
@@ -33,6 +41,8 @@ func Handover(p *task.Program) *cobra.Command {
 		}
 		return t.Node.Call(ctx, "POST", t.InChat("handover"), body, nil)
 	})
+	cmd.Flags().BoolVar(&stay, "stay", false, "the member stays on, and keeps the only vote")
+	return cmd
 }
 
 // devicesIn lists the devices in a chat.

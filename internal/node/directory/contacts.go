@@ -15,11 +15,14 @@ import (
 const MaxLinkContacts = 5
 
 // Contacts returns up to limit members to which a device can send a join request. This device comes first, with the
-// given addresses. Then come the Raft leader, in a chat with a mailbox the other voters, the online members by election
+// given addresses. Then come the steady host, the Raft leader, in a chat with a mailbox the other voters, the online members by election
 // priority, and the rest.
 func Contacts(c *chat.Chat, addresses []string, limit int) []*wire.Contact {
 	state, self := c.Facts().State(), c.Facts().Self()
 	var order, voters []demes.DeviceID
+	if steady := c.Hosting().SteadyHost(); !steady.IsZero() {
+		order = append(order, steady)
+	}
 	if host, known := c.Hosts().CurrentHost(); known && !c.Facts().Gone() {
 		order = append(order, host)
 	}

@@ -152,6 +152,11 @@ func (o *ChatOps) Handover(ctx context.Context, id demes.ChatID, to *demes.Devic
 	return o.cfg.Chats.MutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Hosting().Handover(to) })
 }
 
+// SetSteadyHost gives a chat's only vote to an installed device, until an admin calls Handover.
+func (o *ChatOps) SetSteadyHost(ctx context.Context, id demes.ChatID, to demes.DeviceID) error {
+	return o.cfg.Chats.MutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Hosting().MakeSteady(to) })
+}
+
 // RemoveMember removes a person from the chat: the given device, and all other devices of its account.
 func (o *ChatOps) RemoveMember(ctx context.Context, id demes.ChatID, device demes.DeviceID) error {
 	return o.cfg.Chats.MutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Remove(now, device) })
