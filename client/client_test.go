@@ -302,6 +302,45 @@ func TestTheHistoryOfANewChatIsNotNew(t *testing.T) {
 	}
 }
 
+// loseHost moves the stage to a chat that nobody can settle, and returns the function that ends that.
+func (s *stage) loseHost() (restore func()) {
+	others := []*nodetest.Person{s.Add("Cy"), s.Add("Di"), s.Add("Ed")}
+	s.chat = s.Group("Geese", s.People()...)
+	s.Until("everybody has a vote", func() bool {
+		return !slices.ContainsFunc(s.ada.View(s.chat).Members, func(m demes.MemberView) bool { return !m.Council })
+	})
+	for _, p := range others {
+		p.Kill()
+	}
+	return func() {
+		for _, p := range others {
+			p.Start()
+		}
+	}
+}
+
+func TestAMessageComesWhenItIsShownAndNotAgainWhenItSettles(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	s := newStage(t)
+	restore := s.loseHost()
+	old := s.ada.Say(s.chat, "old")
+	s.Until("the bot's node shows it", func() bool {
+		m, _ := s.bot.FindMessage(s.ctx, s.chat, old)
+		return m.Text == "old"
+	})
+	expect := s.listen(s.find().Messages(s.ctx))
+	for _, text := range []string{"from a page", "live"} {
+		s.ada.Say(s.chat, text)
+		if m := expect(text); m.Position != nil {
+			t.Errorf("%q has settled, so this shows nothing", text)
+		}
+	}
+	restore()
+	s.say("settled")
+	expect("settled")
+}
+
 func TestMessagesEndWithTheirContext(t *testing.T) {
 	t.Parallel()
 	s := newStage(t)

@@ -32,8 +32,10 @@ func TestCursorYieldsEachMessageOnce(t *testing.T) {
 		{"decrypted, again", at(12, 'a', 6), false},
 		{"another message at a position that was taken back", at(11, 'b', 1), true},
 		{"a known message at a new position", at(14, 'a', 5), false},
-		{"a provisional one", provisional, false},
-		{"settled", at(15, 'c', 1), true},
+		{"a provisional one", provisional, true},
+		{"the same again", provisional, false},
+		{"settled", at(15, 'c', 1), false},
+		{"its place taken back", provisional, false},
 		{"a void one", void, false},
 		{"a deleted one", deleted, false},
 	} {

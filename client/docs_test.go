@@ -47,7 +47,8 @@ func TestThePythonBotOfTheManualAnswersPing(t *testing.T) {
 	s.playPing("python3", fromPage(t, "python", "ping.py"), s.folder)
 }
 
-// playPing runs a bot, and checks that it answers each new ping once, also after a restart of its node.
+// playPing runs a bot, and checks that it answers each new ping once, also after a restart of its node and
+// without a host, and none from before it joined.
 func (s *stage) playPing(program string, args ...string) {
 	old := s.say("ping")
 	bot := exec.CommandContext(s.ctx, program, args...)
@@ -74,7 +75,28 @@ func (s *stage) playPing(program string, args ...string) {
 	s.serve()
 	answered(missed)
 	last := answered(s.say("ping"))
-	for message, want := range map[demes.EventID]int{old: 0, other: 0, first: 1, missed: 1, last: 1} {
+	s.wantPongs(map[demes.EventID]int{old: 0, other: 0, first: 1, missed: 1, last: 1})
+
+	s.chat = s.ada.Found("Swans")
+	s.check(s.ada.SetSettings(s.ctx, s.chat, demes.SettingsChange{History: new(true)}))
+	history := s.ada.Say(s.chat, "ping")
+	s.Settle(s.chat, history, s.ada)
+	s.bot.Enter(s.ada.Link(s.chat))
+	s.Until("the bot's node has the history", func() bool {
+		m, _ := s.bot.FindMessage(s.ctx, s.chat, history)
+		return m.Text == "ping"
+	})
+	s.wantPongs(map[demes.EventID]int{history: 0, answered(s.say("ping")): 1})
+
+	restore := s.loseHost()
+	unsettled := answered(s.ada.Say(s.chat, "ping"))
+	restore()
+	s.wantPongs(map[demes.EventID]int{unsettled: 1, answered(s.say("ping")): 1})
+}
+
+func (s *stage) wantPongs(counts map[demes.EventID]int) {
+	s.t.Helper()
+	for message, want := range counts {
 		if got := s.replies(message, "pong"); got != want {
 			s.t.Errorf("message %d has %d answers, want %d", message.Seq, got, want)
 		}

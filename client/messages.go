@@ -22,8 +22,9 @@ const (
 // errStopped says that the caller has left its loop.
 var errStopped = errors.New("no more messages are wanted")
 
-// Messages yields the messages of other people, in all chats, that settle after this call. Each
-// comes once, in the order of its chat, and not again when it is edited or gets a reaction.
+// Messages yields the messages of other people, in all chats, that arrive after this call. Each
+// comes once, as soon as the chat shows it, and not again when it settles, is edited or gets a reaction. Its
+// Position is nil if it has not settled yet.
 // One that the node can decrypt only later comes then. Left out are the user's own messages,
 // deleted and unreadable ones, and what was written in a chat before this device joined it.
 //
@@ -58,7 +59,7 @@ type follower struct {
 	yield   func(demes.MessageView, error) bool
 }
 
-// newFollower takes all that has settled so far as old.
+// newFollower takes all that has arrived so far as old.
 func newFollower(ctx context.Context, node *local.Client) (*follower, error) {
 	chats, err := node.Chats(ctx)
 	if err != nil {
@@ -94,7 +95,9 @@ func (f *follower) follow(ctx context.Context, node *local.Client) error {
 			begun = true
 			err = f.catchUp(ctx, node)
 		case event.Type == "settled":
-			err = f.handleSettled(ctx, node, event)
+			err = f.handleMessages(ctx, node, event.Chat, event.Messages)
+		case event.Type == "message" && event.Message != nil && isUnsettled(*event.Message):
+			err = f.handleMessages(ctx, node, event.Chat, []demes.MessageView{*event.Message})
 		}
 		if err != nil {
 			return err
@@ -103,24 +106,15 @@ func (f *follower) follow(ctx context.Context, node *local.Client) error {
 	return nil
 }
 
-// handleSettled yields the new messages of a "settled" live event.
-func (f *follower) handleSettled(ctx context.Context, node *local.Client, event local.Event) error {
-	at, known := f.cursors[event.Chat]
-	if at == nil {
-		if known { // it can be read at last
-			return f.catchUp(ctx, node)
-		}
-		var err error
-		if at, err = cursorAtArrival(ctx, node, event.Chat); hasCode(err, demes.CodeUnknownChat) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		f.cursors[event.Chat] = at
+// handleMessages yields the new messages of a live event.
+func (f *follower) handleMessages(ctx context.Context, node *local.Client, chat string, messages []demes.MessageView) error {
+	at := f.cursors[chat]
+	if at == nil { // the chat is new, or can be read at last
+		return f.catchUp(ctx, node)
 	}
-	// Without a position, it is from an earlier membership and has only become readable.
-	unplaced := func(m demes.MessageView) bool { return m.Position == nil && !at.awaits(m) }
-	return f.yieldNew(ctx, at, slices.DeleteFunc(event.Messages, unplaced))
+	// Settled without a position, it is from an earlier membership and has only become readable.
+	unplaced := func(m demes.MessageView) bool { return m.Position == nil && !isUnsettled(m) && !at.awaits(m) }
+	return f.yieldNew(ctx, at, slices.DeleteFunc(messages, unplaced))
 }
 
 // catchUp reads all chats.
@@ -143,7 +137,7 @@ func (f *follower) read(ctx context.Context, node *local.Client, chat demes.Chat
 	at, known := f.cursors[chat.ID]
 	switch {
 	case !known:
-		at, err = cursorAtArrival(ctx, node, chat.ID)
+		at = newCursor(chat.JoinedAfter)
 	case at == nil:
 		at, err = cursorAtEnd(ctx, node, chat)
 	default:
@@ -180,7 +174,7 @@ func (f *follower) yieldNew(ctx context.Context, at *cursor, messages []demes.Me
 	return nil
 }
 
-// cursorAtEnd returns a cursor behind all that has settled in a chat.
+// cursorAtEnd returns a cursor behind all that a chat shows.
 func cursorAtEnd(ctx context.Context, node *local.Client, chat demes.ChatView) (*cursor, error) {
 	page, err := node.Messages(ctx, chat.ID, fmt.Sprintf("limit=%d", lookBack))
 	if err != nil {
@@ -192,27 +186,11 @@ func cursorAtEnd(ctx context.Context, node *local.Client, chat demes.ChatView) (
 	}
 	for _, m := range page.Messages {
 		at.markSeen(m)
-	}
-	return at, nil
-}
-
-// cursorAtArrival returns a cursor where this device came into a chat.
-func cursorAtArrival(ctx context.Context, node *local.Client, chat string) (*cursor, error) {
-	me, err := local.Get[demes.NodeView](ctx, node, "/node")
-	if err != nil {
-		return nil, err
-	}
-	all, err := local.Get[demes.ChangesView](ctx, node, local.Path("chats", chat, "changes"))
-	if err != nil {
-		return nil, err
-	}
-	for _, change := range slices.Backward(all.Changes) {
-		arrival := change.Kind == demes.ChangeJoined || change.Kind == demes.ChangeDeviceAdded
-		if arrival && change.Member != nil && change.Member.Device == me.Device {
-			return newCursor(change.AfterPosition), nil
+		if isUnsettled(m) {
+			at.early[m.ID] = true
 		}
 	}
-	return newCursor(0), nil // it has founded the chat
+	return at, nil
 }
 
 func positions(page demes.PageView) (all []uint64) {
