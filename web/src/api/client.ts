@@ -161,6 +161,7 @@ export class Api {
 
   handover = (chat: string, device?: string) =>
     this.#send('post', '/chats/{chat}/handover', { path: { chat }, body: device === undefined ? {} : { device } })
+  setSteadyHost = (chat: string, device: string) => this.#send('post', '/chats/{chat}/handover', { path: { chat }, body: { device, stay: true } })
 
   /** Continues the chat without these devices. */
   continueWithout = (chat: string, without: string[]) =>

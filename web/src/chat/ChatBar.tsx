@@ -8,6 +8,7 @@ import { OpenCard } from '../members/PersonLink'
 import { headcount, presence, usesBrowser } from '../members/presence'
 import { whyApart } from '../members/versions'
 import { useSession, useChatTitle } from '../state/context'
+import { isPhoneChat } from '../state/host'
 import { useHasLinks, useIsConnected } from '../state/presence'
 import { useMedia } from '../ui/useMedia'
 import { isGroup, partnerOf } from '../state/partner'
@@ -55,7 +56,7 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
   const [other] = others
   if (!canConnect && other !== undefined) return <>{headcount(chat)}</>
   const notIn = chat.mailbox === true ? t('gets your messages after joining') : t('gets your messages when you’re both online')
-  if (partnerOf(chat) !== undefined) return <span>{other === undefined ? notIn : presence(other)}</span>
+  if (partnerOf(chat) !== undefined) return <span>{other === undefined ? notIn : presence(other, isPhoneChat(chat))}</span>
   if (!isGroup(chat)) return <>{t('Nobody else is here')}</>
   if (other === undefined) {
     const invited = (chat.invited ?? []).map((person) => displayName(names, person))
@@ -65,7 +66,7 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
   const name = <Name>{names.get(other.primary.device) ?? ''}</Name>
   if (other.asleep) return <span>{tRich('{name} is reachable', { name })}</span>
   if (other.online) return <span>{tRich('{name} is online', { name })}</span>
-  const apart = usesBrowser(other) ? t('uses a browser') : whyApart(other.devices) ?? unreachableState(other.devices)
+  const apart = usesBrowser(other) && !isPhoneChat(chat) ? t('uses a browser') : whyApart(other.devices) ?? unreachableState(other.devices)
   if (apart !== null) return <span>{name}: {apart}</span>
   const seen = other.lastSeen === null ? null : lastSeen(other.lastSeen, Date.now())
   if (seen !== null && isNarrow) return <span>{name}: {seen}</span>

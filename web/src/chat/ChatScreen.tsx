@@ -32,6 +32,7 @@ import { whyOver } from './over'
 import { useComposerTarget } from './useComposerTarget'
 import { findShortcut } from '../ui/shortcut'
 
+const SteadyHostHint = later(async () => (await import('../host/SteadyHost')).SteadyHostHint)
 const AdminHint = later(async () => (await import('../members/AdminHint')).AdminHint)
 const SuccessorBar = soon(async () => (await import('../anew/SuccessorBar')).SuccessorBar)
 const WakingHint = soon(async () => (await import('../notifications/NotifyHint')).WakingHint)
@@ -122,6 +123,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         {canManage(chat, me) && serversWithWarnings(chat).map((server) => <ServerWarning key={server.keeper} server={server} />)}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.suggests_admin === true && chat.server_offer === undefined && <AdminHint chat={chat} names={names} />}
+        {chat.guests_waited === true && chat.suggests_admin !== true && <SteadyHostHint chat={chat} names={names} />}
         {hidesList && !isInCall && chat.problem?.code !== 'device-revoked' && <WakingHint isInChat />}
         <Boundary><PinnedBar room={room} /></Boundary>
         <HostNews chat={chat} names={names} />

@@ -35,7 +35,7 @@ export function Encryption({ chat }: { chat: Chat }) {
   return (
     <section className="details-part" aria-labelledby="encryption">
       <h3 id="encryption"><Icon name="lock" /> {t('End-to-end encrypted')}</h3>
-      <p className="hint">{trustsServer ? t('Only members are given the keys. But whoever provides the browser app could take them, and read the chat.') : t('Only members can read this chat.')}</p>
+      <p className="hint">{trustsServer ? t('Only members are given the keys. See also “Servers” below.') : t('Only members can read this chat.')}</p>
       {(chat.post_quantum || code !== '') && (
         <Fold title={t('Details')}>
           {chat.post_quantum && <p className="hint">{t('New messages are also protected against future quantum computers. Earlier ones that a member passes on may not be.')}</p>}

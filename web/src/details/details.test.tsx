@@ -30,9 +30,9 @@ function show(of: Chat, me = 'dev-alice') {
 }
 
 describe('the details of a chat', () => {
-  it('begin with the members, media and muting, and no form', () => {
+  it('begin with media, muting and the settings, end with the members, and have no form', () => {
     showPanel(chat())
-    expect(screen.getAllByRole('button').slice(-7).map((button) => button.textContent.trim())).toEqual(['Add people', 'Media, files and links', 'Mute this chat', 'Disappearing messages Off', 'Chat settings', 'Delivery When online together', 'Advanced'])
+    expect(screen.getAllByRole('button').filter((button) => button.closest('li') === null).slice(-7).map((button) => button.textContent.trim())).toEqual(['Media, files and links', 'Mute this chat', 'Disappearing messages Off', 'Chat settings', 'Delivery When online together', 'Advanced', 'Add people'])
     expect(document.querySelector('input, select, textarea')).toBeNull()
     expect(document.body.textContent).not.toMatch(/keeper|always-on|founder/i)
     press('Mute this chat')

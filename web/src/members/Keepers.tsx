@@ -45,6 +45,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
         ))}
       </ul>
       <p className="hint">{mayRead ? t('They hold encrypted messages for members who are offline.') : t('They hold messages for members who are offline, and can’t read them.')}</p>
+      {mayRead && !keepers.some(({ server }) => server?.serves_app) && <p className="hint">{t('Whoever provides the browser app could take the keys, and read the chat.')}</p>}
       <ConfirmDialog
         open={removing !== null}
         title={t('Remove {name}?', { name: names.get(shown?.device ?? '') ?? '' })}

@@ -5,6 +5,7 @@ import { ChatHead } from '../details/ChatHead'
 import { ChatSettings } from '../details/ChatSettings'
 import { Delivery } from '../details/Delivery'
 import { Mute } from '../details/Mute'
+import { SteadyHostRow } from '../host/SteadyHost'
 import { isGroup } from '../state/partner'
 import { canManage } from '../state/rights'
 import { Button } from '../ui/Button'
@@ -23,7 +24,7 @@ interface PanelProps {
   me: string
 }
 
-/** Everything about a chat: its picture, members, media, notifications and settings. */
+/** Everything about a chat: its picture, media, notifications and settings, and then its members. */
 export function Panel(props: PanelProps) {
   const { chat, me } = props
   const [dialog, setDialog] = useState<'gallery' | 'invite' | null>(null)
@@ -32,12 +33,6 @@ export function Panel(props: PanelProps) {
   return (
     <div className="panel-parts">
       <ChatHead chat={chat} me={me} />
-      {chat.notes !== true && (
-        <Members {...props}>
-          {live && isGroup(chat) && <Button icon="plus" aria-haspopup="dialog" onClick={() => setDialog('invite')}>{t('Add people')}</Button>}
-        </Members>
-      )}
-      <Keepers {...props} />
       <div className="panel-rows">
         <div className="fold fold-line">
           <button type="button" className="fold-button" aria-haspopup="dialog" onClick={() => setDialog('gallery')}>
@@ -46,9 +41,16 @@ export function Panel(props: PanelProps) {
         </div>
         {live && chat.notes !== true && <Mute chat={chat} />}
         {live && <ChatSettings chat={chat} canEdit={canManage(chat, me)} />}
+        {live && <SteadyHostRow {...props} />}
         {live && <Delivery {...props} />}
         {live && <Advanced {...props} />}
       </div>
+      {chat.notes !== true && (
+        <Members {...props}>
+          {live && isGroup(chat) && <Button icon="plus" aria-haspopup="dialog" onClick={() => setDialog('invite')}>{t('Add people')}</Button>}
+        </Members>
+      )}
+      <Keepers {...props} />
       <GalleryDialog chat={chat.id} open={dialog === 'gallery'} onClose={close} />
       <InviteDialog chat={chat} open={dialog === 'invite'} onClose={close} />
     </div>

@@ -3,6 +3,7 @@ import { type ReactNode, useState } from 'react'
 import { canStartAnew, isUnremovable } from '../anew/rules'
 import type { Chat, Member, Named } from '../api/types'
 import { usePersonName, useSession, useStore } from '../state/context'
+import { isPhoneChat } from '../state/host'
 import { useIsConnected, useKnowsPresence } from '../state/presence'
 import { isGroup, partnerOf } from '../state/partner'
 import { knownPeople, people, type Person } from '../state/people'
@@ -75,7 +76,7 @@ function Standing({ chat, account, person }: { chat: Chat; account: string; pers
   const version = versionNote(devices)
   return (
     <>
-      <p className="hint">{[knows && presence(person), !isConnected && t('Not connected'), version].filter(Boolean).join(' · ')}</p>
+      <p className="hint">{[knows && presence(person, isPhoneChat(chat)), !isConnected && t('Not connected'), version].filter(Boolean).join(' · ')}</p>
       <p className="tags">
         {group && <RoleTag chat={chat} member={primary} />}
         {primary.verified && <span className="tag tag-good">{t('verified')}</span>}

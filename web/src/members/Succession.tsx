@@ -2,6 +2,7 @@ import { useState } from 'react'
 import type { Chat } from '../api/types'
 import { noHostText } from '../host/noHost'
 import { useSession } from '../state/context'
+import { canManage } from '../state/rights'
 import { displayName } from '../text/namesakes'
 import { formatDelay } from '../text/time'
 import { Button } from '../ui/Button'
@@ -24,7 +25,7 @@ function Why({ chat, names, me }: SuccessionProps) {
   const score = chat.succession.find((ranked) => ranked.device === host.device)?.score_ms ?? null
   const best = chat.succession[0]?.device === host.device
   const name = <bdi><strong>{displayName(names, host)}</strong></bdi>
-  const reason = score !== null && best
+  const reason = score !== null && best && chat.steady_host === undefined
   if (host.device === me) return <p>{reason ? t('You’re the host because you have the best connection to everyone.') : t('You’re the host.')}</p>
   return <p>{tRich(reason ? '{name} is the host and has the best connection to everyone.' : '{name} is the host.', { name })}</p>
 }
@@ -41,7 +42,8 @@ function HandOver({ chat, names, me }: SuccessionProps) {
   const [busy, setBusy] = useState(false)
   const own = ownBrowser(chat, me)
   const next = own ?? chat.next
-  if (next === null || chat.mode === 'provisional') return null
+  const mayMove = chat.steady_host === undefined || canManage(chat, me)
+  if (next === null || chat.mode === 'provisional' || !mayMove) return null
   const isOwn = next.device === me
   const name = displayName(names, next)
   const move = async () => {

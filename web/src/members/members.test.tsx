@@ -1,6 +1,8 @@
-import { act, cleanup, fireEvent, screen } from '@testing-library/react'
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import type { Network } from '../api/types'
+import type { Member, Network } from '../api/types'
+import { SteadyHostHint } from '../host/SteadyHost'
+import { showsHost } from '../state/host'
 import { draw } from '../testing/draw'
 import { chat, member } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
@@ -77,6 +79,50 @@ describe('the connection', () => {
     expect([...container.querySelectorAll('details .paths > div')].map((row) => [...row.children].map((part) => part.textContent).join(': '))).toEqual([
       'bob: direct', 'carol: via bob', 'dave: via another member', 'erin: offline', 'fay: direct',
     ])
+  })
+})
+
+describe('a club of phones', () => {
+  const onPhone = { browser: true, linkable: true, online: false, council: false }
+  const server = { keeper: 'dev-box', origin: 'https://chat.example.org', serves_app: true, in_use: true } as NonNullable<Member['server']>
+  const club = chat({ members: [
+    member('alice', { ...onPhone, online: true, role: 'founder', council: true }), member('door', { council: false }),
+    ...Array.from({ length: 37 }, (_, at) => member(`guest ${at}`, onPhone)), member('Zoë', onPhone), member('box', { keeper: true, council: false, server }),
+  ] })
+  const names = displayNames(club.members)
+  const rows = () => within(screen.getByRole('region', { name: /^Members/ })).queryAllByRole('listitem')
+
+  it('has its settings first, names no machinery, and warns of the server once', () => {
+    const { container } = draw(<Panel chat={club} names={names} me="dev-alice" />)
+    expect(container.textContent).toMatch(/Mute this chat.*Members/)
+    expect(screen.getByRole('region', { name: /^Members/ }).textContent).not.toMatch(/mailbox|browser|host/)
+    press('Advanced')
+    expect(container.textContent.match(/could take/g)).toHaveLength(1)
+    expect(container.textContent).toContain('You’re the host')
+    expect(showsHost(club)).toBe(false)
+  })
+
+  it('shows a few members, and finds the others', () => {
+    draw(<Members chat={club} names={names} me="dev-alice" />)
+    expect(rows()).toHaveLength(8)
+    fireEvent.change(screen.getByRole('searchbox'), { target: { value: 'zoe' } })
+    expect(rows().map((row) => row.querySelector('.member-name')?.textContent)).toEqual(['Zoë'])
+    fireEvent.change(screen.getByRole('searchbox'), { target: { value: '' } })
+    press('Show all members')
+    expect(rows()).toHaveLength(40)
+  })
+
+  it('offers its installed members as the always-on one, and says who then reads', async () => {
+    const drawn = draw(<></>)
+    const setSteadyHost = vi.fn(() => Promise.resolve())
+    Object.defineProperty(drawn.session, 'api', { get: () => ({ setSteadyHost }) })
+    drawn.draw(<SteadyHostHint chat={club} names={names} />)
+    press('Choose a member…')
+    const dialog = screen.getByRole('dialog')
+    expect(dialog.textContent).toContain('whoever controls its computer, can read this group')
+    expect(within(dialog).getAllByRole('listitem')).toHaveLength(1)
+    await act(async () => fireEvent.click(screen.getByRole('button', { name: /Choose .?door/ })))
+    expect(setSteadyHost).toHaveBeenCalledWith(club.id, 'dev-door')
   })
 })
 

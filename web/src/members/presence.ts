@@ -1,5 +1,6 @@
 /** What the page says about where a person is, and what they are in a chat. */
 import type { Chat, Member } from '../api/types'
+import { isPhoneChat } from '../state/host'
 import { partnerOf } from '../state/partner'
 import { people, type Person } from '../state/people'
 import { unreachableState } from '../state/unreachable'
@@ -11,19 +12,22 @@ export function roleName(role: Member['role']): string {
   return role === 'member' ? t('member') : t('admin')
 }
 
-export function presence(person: Pick<Person, 'devices' | 'online' | 'asleep' | 'lastSeen'>): string {
+/** In a chat of phones, being away is the usual state, and needs no word but the last visit. */
+export function presence(person: Pick<Person, 'devices' | 'online' | 'asleep' | 'lastSeen'>, isAmongPhones = false): string {
   if (person.devices.every((device) => device.leaving === true)) return t('leaving…')
   if (person.online) return person.asleep ? t('reachable') : t('online')
   const unreachable = unreachableState(person.devices)
   if (unreachable !== null) return unreachable
   const seen = person.lastSeen === null ? [] : [lastSeen(person.lastSeen, Date.now())]
+  if (isAmongPhones) return seen[0] ?? ''
   if (person.devices.some((device) => device.by_mail === true || device.browser === true)) return [...seen, t('reachable by mailbox')].join(' · ')
   return whyApart(person.devices) ?? seen[0] ?? t('offline')
 }
 
 /** Takes the place of who is online in a chat, on a node without connections. */
 export function headcount(chat: Chat): string {
-  return partnerOf(chat) === undefined ? t('{n} members', { n: people(chat, chat.me).length }) : t('reachable by mailbox')
+  if (partnerOf(chat) === undefined) return t('{n} members', { n: people(chat, chat.me).length })
+  return isPhoneChat(chat) ? '' : t('reachable by mailbox')
 }
 
 export const usesBrowser = ({ devices }: Pick<Person, 'devices'>) => devices.some((device) => device.browser === true)

@@ -55,7 +55,7 @@ it.each([
   ['is no server', served(undefined), true],
 ])('says only what is true of a keeper that %s', async (_, shown, cannotRead) => {
   const { container } = await show(<><Keepers chat={shown} names={names} me={shown.me} /><Encryption chat={shown} /></>, [shown])
-  expect(container.textContent.includes('could take the keys')).toBe(shown.members.some(({ server }) => server?.serves_app))
+  expect(container.textContent.match(/could take the keys/gu) ?? []).toHaveLength(cannotRead ? 0 : 1)
   expect(container.textContent.includes('can’t read')).toBe(cannotRead)
   expect(container.textContent.includes('Only members can read')).toBe(cannotRead)
 })

@@ -24,6 +24,7 @@ import { OwnWords } from '../ui/OwnWords'
 import { useLastValue } from '../ui/useLastValue'
 import { tRich, t } from '../words/words'
 import { useNames, useSession, useStore, useChatTitle } from '../state/context'
+import { isPhoneChat } from '../state/host'
 import { useHasLinks, useIsConnected } from '../state/presence'
 
 /** The statuses in which the user's last message has yet to leave this device. */
@@ -42,7 +43,7 @@ function usePresence(chat: Chat, me: string): string {
   if (!canConnect && all.length > 1) return headcount(chat)
   if (partnerOf(chat) !== undefined) {
     const other = all.find((person) => !person.you)
-    return other === undefined ? t('invited') : presence(other)
+    return other === undefined ? t('invited') : presence(other, isPhoneChat(chat))
   }
   if (all.length === 1) return isGroup(chat) ? t('Just you so far') : t('Nobody else is here')
   const here = all.filter((person) => person.online).length

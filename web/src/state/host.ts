@@ -1,11 +1,18 @@
 import type { Chat } from '../api/types'
 import { isGroup } from './partner'
-import { isSamePerson, people } from './people'
+import { isSamePerson, people, readers } from './people'
 
 export type HostChange = NonNullable<Chat['host_changes']>[number]
 
-/** Whether a chat's host is shown outside its panel: in a group that has other people. */
-export const showsHost = (chat: Chat) => chat.phase === 'live' && isGroup(chat) && people(chat, chat.me).length > 1
+/** Whether a chat has a server for browsers, and at least half of its people use one. Its page then speaks of no machinery. */
+export function isPhoneChat(chat: Pick<Chat, 'members'>): boolean {
+  const members = readers(chat)
+  const onPhones = new Set(members.filter(({ linkable }) => linkable === true).map(({ account }) => account))
+  return onPhones.size > 0 && 2 * onPhones.size >= new Set(members.map(({ account }) => account)).size
+}
+
+/** Whether a chat's host is shown outside its panel: in a group that has other people, mostly on computers. */
+export const showsHost = (chat: Chat) => chat.phase === 'live' && isGroup(chat) && people(chat, chat.me).length > 1 && !isPhoneChat(chat)
 
 /** Whether the chat has a host that has long done nothing for this device. */
 export function isHostStalled(chat: Chat): boolean {
