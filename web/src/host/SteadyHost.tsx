@@ -20,7 +20,7 @@ interface SteadyHostProps {
   names: Map<string, string>
 }
 
-const COMMANDS = 'demes run --profile door --no-browser\ndemes join --profile door "LINK"'
+const COMMANDS = 'demes run --profile door --name Door --no-browser\ndemes join --profile door "LINK"'
 
 const canStayOn = ({ browser, blocked, revoked, leaving }: Member) => browser !== true && blocked !== true && revoked !== true && leaving !== true
 
