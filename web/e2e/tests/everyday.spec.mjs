@@ -233,7 +233,7 @@ test('everyday', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) =
   await newChat(bob, 'Join a chat')
   await bob.getByLabel('Invite link', { exact: true }).fill(invitation)
   await bob.getByRole('button', { name: 'Join', exact: true }).click()
-  await row(bob, 'who is first?').waitFor()
+  await bob.getByText('Messages from before you joined are missing here.').waitFor()
   await alice.getByText('bob is online').waitFor()
   for (const page of [alice, bob]) await chatIn(page, /First/).click()
 
