@@ -198,7 +198,7 @@ func (h Head) String() string {
 // (spec/wire.md#kinds).
 type Kind uint32
 
-// The kinds of events. Found to History decide membership and rights and are
+// The kinds of events. Found to Approval decide membership and rights and are
 // readable by every member; the payloads of Message and Amend are sealed.
 const (
 	KindFound    Kind = 1
@@ -212,12 +212,13 @@ const (
 	KindSettings Kind = 9
 	KindKeeper   Kind = 10
 	KindHistory  Kind = 11
+	KindApproval Kind = 12
 	KindMessage  Kind = 16
 	KindAmend    Kind = 17
 )
 
 // Decides reports whether events of the kind decide membership or rights.
-func (k Kind) Decides() bool { return k >= KindFound && k <= KindHistory }
+func (k Kind) Decides() bool { return k >= KindFound && k <= KindApproval }
 
 // HasContent reports whether events of the kind have a sealed payload.
 func (k Kind) HasContent() bool { return k == KindMessage || k == KindAmend }
@@ -225,7 +226,7 @@ func (k Kind) HasContent() bool { return k == KindMessage || k == KindAmend }
 var kindNames = map[Kind]string{
 	KindFound: "found", KindStart: "start", KindCommit: "commit", KindLeave: "leave",
 	KindInvite: "invite", KindRevoke: "revoke", KindRole: "role", KindProfile: "profile", KindSettings: "settings", KindKeeper: "keeper",
-	KindHistory: "history", KindMessage: "message", KindAmend: "amend",
+	KindHistory: "history", KindApproval: "approval", KindMessage: "message", KindAmend: "amend",
 }
 
 func (k Kind) String() string {

@@ -51,6 +51,8 @@ type JoinView struct {
 	Mailed     bool       `json:"mailed,omitempty" doc:"A relay has taken the request. A member finds it there, even if this device goes offline."`
 	Notifies   bool       `json:"notifies,omitempty" doc:"The chat's server can notify this browser when the request is answered. Offer to subscribe."`
 
+	NeedsApproval bool `json:"needs_approval,omitempty" doc:"An admin has to approve each guest of this link."`
+
 	Unreachable bool `json:"unreachable,omitempty" doc:"A member is online, but its network and this one cannot connect. The join goes on."`
 
 	AwaitedDevices []string    `json:"awaited_devices,omitempty" doc:"The user's own devices without which the members cannot admit this one. The user starts them, or revokes them if they are lost."`
@@ -64,6 +66,7 @@ type InviteView struct {
 	ExpiresAt time.Time `json:"expires_at"`
 	ID        string    `json:"id,omitempty" doc:"By which the link of a chat is listed and cancelled. A link for a new device has none."`
 	OnlyHere  bool      `json:"only_here,omitempty" doc:"The link names no other device, and the DHT is off. While this device is offline, guests find other members only in their own local network."`
+	Approval  bool      `json:"approval,omitempty" doc:"It is the group's lasting link, and an admin has to approve each guest."`
 }
 
 // OpenInviteView is an invite link that still lets somebody in. The link itself is not part of
@@ -78,4 +81,6 @@ type OpenInviteView struct {
 	For       string    `json:"for,omitempty" doc:"The person who is added by name with it."`
 	Account   string    `json:"account,omitempty" doc:"That person's account. They read from when they were added."`
 	CanCancel bool      `json:"can_cancel" doc:"This device made it, or this user is the founder or an admin."`
+	Lasting   bool      `json:"lasting,omitempty" doc:"It is the group's one lasting link."`
+	Approval  bool      `json:"approval,omitempty" doc:"An admin has to approve each guest."`
 }

@@ -28,7 +28,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	if s.Event != nil && s.Event.Kind == demes.KindCommit {
 		c.roster.RecordBlocked()
 	}
-	before := c.changes.Before(s.Event)
+	before, invites := c.changes.Before(s.Event), c.membership.InvitesBefore(s.Event)
 	out, void := c.facts.State().Apply(s)
 	if c.facts.Config().Planted.Has(planted.Diverge) && c.facts.Self()[0]%2 == 0 {
 		c.facts.State().Lamport++
@@ -37,6 +37,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	case ledger.Consumed:
 		c.roster.RecordDeparture(s.Event, void, c.facts.State())
 		c.membership.Settled(s.Event, void, removals)
+		c.membership.RecordEndedInvites(s.Event, invites)
 		c.recordSettled(s, void, before)
 		c.proofs.Settled(s, council, slot)
 		if s.Record != nil {

@@ -73,10 +73,19 @@ func awaitedFor(c *Chat, guest demes.DeviceID, body *wire.JoinBody, letter *wire
 	}
 	isOwn := func(d demes.DeviceID) bool { return state.AccountOf(d) == wire.Certified(body.GetCert()).Account }
 
+	if !state.IsMember(guest) && c.membership.IsUnapproved(body) {
+		return without(devicesOf(state, func(m *ledger.Member) bool { return m.Role != demes.RoleMember }), isLost), false
+	}
+
 	// One of those whom the guest believes posts its welcome, or continues the chat without its lost voters.
 	var believed []demes.DeviceID
 	for _, raw := range letter.GetBelieves() {
 		believed = append(believed, wire.Device(raw))
+	}
+	for _, raw := range letter.GetBelievesAccounts() {
+		if len(body.GetInviteKey()) > 0 { // a lasting link
+			believed = append(believed, devicesOf(state, func(m *ledger.Member) bool { return m.Account == demes.AccountID(wire.HashOf(raw)) })...)
+		}
 	}
 	believed = without(believed, isLost)
 	if admitted := state.Members[guest]; admitted != nil && admitted.LastSeq == 0 { // only who was there has its welcome
@@ -100,6 +109,11 @@ func awaitedFor(c *Chat, guest demes.DeviceID, body *wire.JoinBody, letter *wire
 		return slices.Concat(usable, believed), true
 	}
 	return usable, false
+}
+
+// devicesOf returns the members that match, sorted.
+func devicesOf(state *ledger.State, matches func(*ledger.Member) bool) []demes.DeviceID {
+	return slices.DeleteFunc(demes.SortedDevices(state.Members), func(d demes.DeviceID) bool { return !matches(state.Members[d]) })
 }
 
 // revokes reports whether a join request carries a valid revocation of a device.
@@ -181,7 +195,7 @@ func awaitedVoters(c *Chat) push.Awaited {
 	if c.facts.Mode() != demes.ModeProvisional || c.hosts.WaitsFor().Needed == 0 {
 		return push.Awaited{}
 	}
-	isForJoin := len(joiningPeople(c)) > 0
+	isForJoin := len(joiningPeople(c)) > 0 || len(c.membership.JoinServer().PendingDecisions()) > 0
 	if !isForJoin && len(removedPeople(c))+len(c.roster.PendingRemovals()) == 0 && !membersChanging(c) {
 		return push.Awaited{}
 	}

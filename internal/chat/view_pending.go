@@ -81,6 +81,9 @@ func joiningPeople(c *Chat) (people []demes.PersonView) {
 			}
 		}
 	}
+	for _, body := range c.membership.JoinServer().ApprovedGuests() {
+		people = appendPerson(people, demes.AccountID(wire.HashOf(body.GetCert().GetAccount())), body.GetName())
+	}
 	for _, d := range demes.SortedDevices(state.Members) {
 		account := state.AccountOf(d)
 		if added[account] || c.membership.JoinServer().IsReturning(account) {

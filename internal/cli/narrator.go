@@ -47,7 +47,7 @@ func (n *narrator) reportJoin(join demes.JoinView) {
 	switch {
 	case join.State == demes.JoinJoined:
 		text = "you have joined the chat."
-	case join.State == demes.JoinKnocking && join.Problem == nil:
+	case join.State == demes.JoinKnocking && join.Problem == nil && !join.NeedsApproval:
 		text += ". Unless the lobby is open, they have to press “Let in”"
 	case text == "" && join.Problem != nil:
 		text = "could not join: " + join.Problem.Title + ". " + join.Problem.Detail

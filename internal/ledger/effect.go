@@ -78,6 +78,8 @@ func (s *State) applyPayload(author *Member, e *demes.Event) (void string) {
 		return s.applyKeeperChange(author, e.Payload)
 	case demes.KindHistory:
 		return s.applyHistory(author, e.Payload)
+	case demes.KindApproval:
+		return s.applyApproval(author, e.Payload)
 	}
 	return VoidKind
 }
@@ -89,7 +91,9 @@ func (s *State) applyInvite(author *Member, payload []byte) (void string) {
 	if wire.Unmarshal(payload, invite) != nil {
 		return VoidMalformed
 	}
-	if s.Settings.AdminsInvite && author.Role == demes.RoleMember {
+	made := s.InviteOf(author.Device, invite)
+	needsAdmin := s.Settings.AdminsInvite || made.Lasting
+	if needsAdmin && author.Role == demes.RoleMember {
 		return VoidRight
 	}
 	key, ok := wire.Bytes32(invite.GetInviteKey())
@@ -98,14 +102,15 @@ func (s *State) applyInvite(author *Member, payload []byte) (void string) {
 		return VoidMalformed
 	}
 	for k, i := range s.Invites {
-		if i.NotAfter < s.LogMs {
+		isReplaced := i.Lasting && made.Lasting
+		if i.NotAfter < s.LogMs || isReplaced {
 			delete(s.Invites, k)
 		}
 	}
 	if len(s.Invites) >= MaxInvites {
 		return VoidFull
 	}
-	s.Invites[key] = s.InviteOf(author.Device, invite)
+	s.Invites[key] = made
 	return ""
 }
 
@@ -121,7 +126,7 @@ func (s *State) applyRevoke(author *Member, payload []byte) (void string) {
 	if invite == nil {
 		return VoidInvite
 	}
-	if invite.Author != author.Device && author.Role == demes.RoleMember {
+	if !invite.BelongsTo(author.Device) && author.Role == demes.RoleMember {
 		return VoidRight
 	}
 	delete(s.Invites, key)

@@ -52,6 +52,10 @@ func (s *State) InviteOf(author demes.DeviceID, m *wire.Invite) *Invite {
 		invite.History = m.GetHistory()
 		return invite
 	}
+	if m.GetLasting() { // anybody may have the link, so only a guest whom an admin has approved gets the history
+		invite.Lasting, invite.Approval, invite.BySetting, invite.Keeper = true, m.GetApproval(), m.GetApproval(), false
+		return invite
+	}
 	invite.BySetting = m.GetBySetting() || m.GetHistory()
 	invite.Guest = demes.AccountID(wire.HashOf(m.GetGuest()))
 	if invite.IsByName() && wire.ValidName(m.GetGuestName()) {

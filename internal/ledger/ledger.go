@@ -88,6 +88,8 @@ const (
 	VoidFork      = "fork"    // it proves that its author signed two logs; the author is silenced
 	VoidKeys      = "keys"    // its MLS commit is invalid or does not match its listed changes
 	VoidRate      = "rate"    // too soon after the last one
+
+	VoidUnapproved = "unapproved" // no admin has approved the guest
 )
 
 // Apply applies the next committed log entry to the chat's state and returns the outcome. An invalid event may

@@ -27,6 +27,7 @@ func (s *State) addMember(author *Member, request *wire.JoinRequest, p *proposal
 	}
 	if key, invited := wire.Bytes32(body.GetInviteKey()); invited {
 		s.grantHistory(member, s.Invites[key])
+		s.Invites[key].spendApproval(body)
 		s.useInvite(key)
 	} else {
 		s.grantHistory(member, nil)
@@ -123,19 +124,23 @@ func (s *State) checkInvite(body *wire.JoinBody) (void string) {
 	invite := s.Invites[key]
 	requestExpired := body.GetNotAfterMs() < s.LogMs
 	usable := invite != nil && invite.UsesLeft > 0 && invite.NotAfter >= s.LogMs
-	if requestExpired || !usable || s.Members[invite.Author] == nil {
+	if requestExpired || !usable || !invite.Lasting && s.Members[invite.Author] == nil {
 		return VoidInvite
 	}
 	isForAnother := invite.IsByName() && invite.Guest != demes.AccountID(wire.HashOf(body.GetCert().GetAccount()))
-	if invite.Keeper && !body.GetKeeper() || isForAnother || !s.IsHonoured(invite) {
+	isForOtherKind := invite.Keeper && !body.GetKeeper() || invite.Lasting && body.GetKeeper()
+	if isForOtherKind || isForAnother || !s.IsHonoured(invite) {
 		return VoidRight
+	}
+	if s.LacksApproval(invite, body) {
+		return VoidUnapproved
 	}
 	return ""
 }
 
 // IsHonoured reports whether the author of an invite still has the right to make it.
 func (s *State) IsHonoured(invite *Invite) bool {
-	return !s.hasHistoryRules() || s.MayInvite(invite.Author)
+	return !s.hasHistoryRules() || invite.Lasting || s.MayInvite(invite.Author)
 }
 
 // mayAddWithoutInvite reports whether the author may add the device to the chat without an invite. accountDevices
@@ -212,7 +217,7 @@ func (s *State) dropMember(device demes.DeviceID, revoked bool) {
 	for key, invite := range s.Invites {
 		// An invite by name would let its guest return, and read what was written meanwhile.
 		isGuestGone := invite.Guest == member.Account && s.DevicesOf(member.Account) == 0
-		if invite.Author == device || isGuestGone {
+		if invite.BelongsTo(device) || isGuestGone {
 			delete(s.Invites, key)
 		}
 	}

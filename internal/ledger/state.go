@@ -134,6 +134,10 @@ type Invite struct {
 	GuestName string          // as its author knows that person
 	GuestFrom uint64          // the index at which that person was added
 	Position  uint64          // of the log at GuestFrom; 0 if that is unknown
+
+	Lasting   bool       // it is the group's one lasting link, and outlives its author
+	Approval  bool       // an admin has to approve each guest
+	Decisions []Decision // oldest first. Copies of the state share the slice: replace it, do not modify it
 }
 
 // Rank is one member's entry in the ranking of candidates for Raft leader.
@@ -258,6 +262,7 @@ func (i *Invite) encode(key [32]byte) *wire.InviteState {
 	out := &wire.InviteState{
 		InviteKey: key[:], Author: i.Author[:], UsesLeft: i.UsesLeft, NotAfterMs: i.NotAfter, Keeper: i.Keeper,
 		History: i.History, BySetting: i.BySetting, ShownFrom: i.GuestFrom, Position: i.Position, GuestName: i.GuestName,
+		Lasting: i.Lasting, Approval: i.Approval, Decisions: encodeDecisions(i.Decisions),
 	}
 	if i.IsByName() {
 		out.Guest = i.Guest[:]
@@ -331,11 +336,15 @@ func decode(checker wire.Checker, state *wire.State) (*State, error) {
 		}
 	}
 	for _, i := range state.GetInvites() {
+		if len(i.GetDecisions()) > MaxDecisions {
+			return nil, wire.ErrTooLarge
+		}
 		key, _ := wire.Bytes32(i.GetInviteKey())
 		s.Invites[key] = &Invite{
 			Author: wire.Device(i.GetAuthor()), UsesLeft: i.GetUsesLeft(), NotAfter: i.GetNotAfterMs(), Keeper: i.GetKeeper(),
 			History: i.GetHistory(), BySetting: i.GetBySetting(),
 			Guest: demes.AccountID(wire.HashOf(i.GetGuest())), GuestName: i.GetGuestName(), GuestFrom: i.GetShownFrom(), Position: i.GetPosition(),
+			Lasting: i.GetLasting(), Approval: i.GetApproval(), Decisions: readDecisions(i.GetDecisions()),
 		}
 	}
 	s.Plan = readRanks(state.GetPlan())

@@ -84,6 +84,7 @@ func (s *gateScene) attempts(cert *wire.DeviceCert) []attempt {
 		one("BoardChange.description", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Description{Description: "mine"}})),
 		one("BoardChange.web_app", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_WebApp{WebApp: "https://mine.example/"}})),
 		one("BoardChange.steady_host", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_SteadyHost{SteadyHost: cert.GetDevice()}})),
+		one("BoardChange.link_secret", "", board(&wire.BoardChange{Kind: &wire.BoardChange_LinkSecret{LinkSecret: make([]byte, 16)}})),
 		one("BoardChange.anew", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Anew{Anew: &wire.Anew{Chat: make([]byte, 32)}}})),
 		one("BoardChange.picture", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Picture{Picture: picture.Bytes()}})),
 		one("BoardChange.portrait", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Portrait{Portrait: &wire.Portrait{Cert: cert, Picture: picture.Bytes(), ChosenMs: 1}}})),

@@ -133,7 +133,7 @@ func (x CallStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallStep_Kind.Descriptor instead.
 func (CallStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49, 0}
+	return file_demes_proto_rawDescGZIP(), []int{50, 0}
 }
 
 type ServerOffer_Room int32
@@ -182,7 +182,7 @@ func (x ServerOffer_Room) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ServerOffer_Room.Descriptor instead.
 func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80, 0}
+	return file_demes_proto_rawDescGZIP(), []int{81, 0}
 }
 
 type PushResult_Outcome int32
@@ -231,7 +231,7 @@ func (x PushResult_Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PushResult_Outcome.Descriptor instead.
 func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81, 0}
+	return file_demes_proto_rawDescGZIP(), []int{82, 0}
 }
 
 type CallPresence_Role int32
@@ -283,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88, 0}
+	return file_demes_proto_rawDescGZIP(), []int{89, 0}
 }
 
 type CallPresence_Picture int32
@@ -332,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88, 1}
+	return file_demes_proto_rawDescGZIP(), []int{89, 1}
 }
 
 type CallPresence_Pairing int32
@@ -381,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88, 2}
+	return file_demes_proto_rawDescGZIP(), []int{89, 2}
 }
 
 type Cells_Column int32
@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129, 0}
+	return file_demes_proto_rawDescGZIP(), []int{130, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148, 0}
+	return file_demes_proto_rawDescGZIP(), []int{149, 0}
 }
 
 type VoterState_Role int32
@@ -540,7 +540,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153, 0}
+	return file_demes_proto_rawDescGZIP(), []int{154, 0}
 }
 
 type JoinAnswer_State int32
@@ -598,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171, 0}
+	return file_demes_proto_rawDescGZIP(), []int{172, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -648,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175, 0}
+	return file_demes_proto_rawDescGZIP(), []int{176, 0}
 }
 
 type Sleep_Minder int32
@@ -697,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176, 0}
+	return file_demes_proto_rawDescGZIP(), []int{177, 0}
 }
 
 // Why there are no timings, or not all.
@@ -762,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187, 0}
+	return file_demes_proto_rawDescGZIP(), []int{188, 0}
 }
 
 type Event struct {
@@ -2673,6 +2673,8 @@ type Invite struct {
 	Guest         []byte                 `protobuf:"bytes,6,opt,name=guest,proto3" json:"guest,omitempty"`                           // the only account that it admits; empty: any. Retires prologue
 	ShownFrom     uint64                 `protobuf:"varint,7,opt,name=shown_from,json=shownFrom,proto3" json:"shown_from,omitempty"` // with guest: where that person was added; 0: here
 	GuestName     string                 `protobuf:"bytes,8,opt,name=guest_name,json=guestName,proto3" json:"guest_name,omitempty"`  // with guest, for the other members. No field can go: none names somebody who is no member
+	Lasting       bool                   `protobuf:"varint,9,opt,name=lasting,proto3" json:"lasting,omitempty"`                      // it is the group's one lasting link
+	Approval      bool                   `protobuf:"varint,10,opt,name=approval,proto3" json:"approval,omitempty"`                   // with lasting: an admin has to approve each guest
 	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`                       // it lets in only keepers
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2764,9 +2766,84 @@ func (x *Invite) GetGuestName() string {
 	return ""
 }
 
+func (x *Invite) GetLasting() bool {
+	if x != nil {
+		return x.Lasting
+	}
+	return false
+}
+
+func (x *Invite) GetApproval() bool {
+	if x != nil {
+		return x.Approval
+	}
+	return false
+}
+
 func (x *Invite) GetKeeper() bool {
 	if x != nil {
 		return x.Keeper
+	}
+	return false
+}
+
+// Approval is an admin's decision on a request to join by the lasting link.
+type Approval struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	InviteKey     []byte                 `protobuf:"bytes,1,opt,name=invite_key,json=inviteKey,proto3" json:"invite_key,omitempty"`
+	Request       []byte                 `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"` // its key_package_hash
+	Admit         bool                   `protobuf:"varint,3,opt,name=admit,proto3" json:"admit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Approval) Reset() {
+	*x = Approval{}
+	mi := &file_demes_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Approval) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Approval) ProtoMessage() {}
+
+func (x *Approval) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Approval.ProtoReflect.Descriptor instead.
+func (*Approval) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *Approval) GetInviteKey() []byte {
+	if x != nil {
+		return x.InviteKey
+	}
+	return nil
+}
+
+func (x *Approval) GetRequest() []byte {
+	if x != nil {
+		return x.Request
+	}
+	return nil
+}
+
+func (x *Approval) GetAdmit() bool {
+	if x != nil {
+		return x.Admit
 	}
 	return false
 }
@@ -2782,7 +2859,7 @@ type HistoryChoice struct {
 
 func (x *HistoryChoice) Reset() {
 	*x = HistoryChoice{}
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2794,7 +2871,7 @@ func (x *HistoryChoice) String() string {
 func (*HistoryChoice) ProtoMessage() {}
 
 func (x *HistoryChoice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2807,7 +2884,7 @@ func (x *HistoryChoice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryChoice.ProtoReflect.Descriptor instead.
 func (*HistoryChoice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{28}
+	return file_demes_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *HistoryChoice) GetOn() bool {
@@ -2834,7 +2911,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2846,7 +2923,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2859,7 +2936,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{29}
+	return file_demes_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Revoke) GetInviteKey() []byte {
@@ -2888,7 +2965,7 @@ type Exclusions struct {
 
 func (x *Exclusions) Reset() {
 	*x = Exclusions{}
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2900,7 +2977,7 @@ func (x *Exclusions) String() string {
 func (*Exclusions) ProtoMessage() {}
 
 func (x *Exclusions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2913,7 +2990,7 @@ func (x *Exclusions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exclusions.ProtoReflect.Descriptor instead.
 func (*Exclusions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{30}
+	return file_demes_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Exclusions) GetRemovals() []*Removal {
@@ -2948,7 +3025,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2960,7 +3037,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2973,7 +3050,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{31}
+	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Removal) GetDevice() []byte {
@@ -3051,7 +3128,7 @@ type RemovalProof struct {
 
 func (x *RemovalProof) Reset() {
 	*x = RemovalProof{}
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3063,7 +3140,7 @@ func (x *RemovalProof) String() string {
 func (*RemovalProof) ProtoMessage() {}
 
 func (x *RemovalProof) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3076,7 +3153,7 @@ func (x *RemovalProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalProof.ProtoReflect.Descriptor instead.
 func (*RemovalProof) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{32}
+	return file_demes_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *RemovalProof) GetBody() []byte {
@@ -3113,7 +3190,7 @@ type RemovalBody struct {
 
 func (x *RemovalBody) Reset() {
 	*x = RemovalBody{}
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3125,7 +3202,7 @@ func (x *RemovalBody) String() string {
 func (*RemovalBody) ProtoMessage() {}
 
 func (x *RemovalBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3138,7 +3215,7 @@ func (x *RemovalBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalBody.ProtoReflect.Descriptor instead.
 func (*RemovalBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{33}
+	return file_demes_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RemovalBody) GetChat() []byte {
@@ -3188,7 +3265,7 @@ type CancelledInvite struct {
 
 func (x *CancelledInvite) Reset() {
 	*x = CancelledInvite{}
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3200,7 +3277,7 @@ func (x *CancelledInvite) String() string {
 func (*CancelledInvite) ProtoMessage() {}
 
 func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3213,7 +3290,7 @@ func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelledInvite.ProtoReflect.Descriptor instead.
 func (*CancelledInvite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{34}
+	return file_demes_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *CancelledInvite) GetInviteKey() []byte {
@@ -3255,7 +3332,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3267,7 +3344,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3280,7 +3357,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{35}
+	return file_demes_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Profile) GetName() string {
@@ -3308,14 +3385,14 @@ func (x *Profile) GetChosenMs() int64 {
 type Role struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Account       []byte                 `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"`
-	Role          uint32                 `protobuf:"varint,2,opt,name=role,proto3" json:"role,omitempty"` // 0 member, 1 admin
+	Role          uint32                 `protobuf:"varint,2,opt,name=role,proto3" json:"role,omitempty"` // 0 member, 1 admin, 2 founder
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3327,7 +3404,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3340,7 +3417,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{36}
+	return file_demes_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Role) GetAccount() []byte {
@@ -3370,7 +3447,7 @@ type Settings struct {
 
 func (x *Settings) Reset() {
 	*x = Settings{}
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3382,7 +3459,7 @@ func (x *Settings) String() string {
 func (*Settings) ProtoMessage() {}
 
 func (x *Settings) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3395,7 +3472,7 @@ func (x *Settings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settings.ProtoReflect.Descriptor instead.
 func (*Settings) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{37}
+	return file_demes_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Settings) GetAdminsInvite() bool {
@@ -3438,7 +3515,7 @@ type Credential struct {
 
 func (x *Credential) Reset() {
 	*x = Credential{}
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3450,7 +3527,7 @@ func (x *Credential) String() string {
 func (*Credential) ProtoMessage() {}
 
 func (x *Credential) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3463,7 +3540,7 @@ func (x *Credential) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credential.ProtoReflect.Descriptor instead.
 func (*Credential) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{38}
+	return file_demes_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Credential) GetCert() *DeviceCert {
@@ -3492,7 +3569,7 @@ type Voucher struct {
 
 func (x *Voucher) Reset() {
 	*x = Voucher{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3504,7 +3581,7 @@ func (x *Voucher) String() string {
 func (*Voucher) ProtoMessage() {}
 
 func (x *Voucher) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3517,7 +3594,7 @@ func (x *Voucher) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voucher.ProtoReflect.Descriptor instead.
 func (*Voucher) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Voucher) GetDevice() []byte {
@@ -3546,7 +3623,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3558,7 +3635,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3571,7 +3648,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *JoinRequest) GetBody() []byte {
@@ -3614,7 +3691,7 @@ type JoinBody struct {
 
 func (x *JoinBody) Reset() {
 	*x = JoinBody{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3626,7 +3703,7 @@ func (x *JoinBody) String() string {
 func (*JoinBody) ProtoMessage() {}
 
 func (x *JoinBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3639,7 +3716,7 @@ func (x *JoinBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinBody.ProtoReflect.Descriptor instead.
 func (*JoinBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *JoinBody) GetChat() []byte {
@@ -3730,7 +3807,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3742,7 +3819,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3755,7 +3832,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Message) GetSalt() []byte {
@@ -3791,7 +3868,7 @@ type Restricted struct {
 
 func (x *Restricted) Reset() {
 	*x = Restricted{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3803,7 +3880,7 @@ func (x *Restricted) String() string {
 func (*Restricted) ProtoMessage() {}
 
 func (x *Restricted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3816,7 +3893,7 @@ func (x *Restricted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Restricted.ProtoReflect.Descriptor instead.
 func (*Restricted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Restricted) GetEpoch() uint64 {
@@ -3859,7 +3936,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3871,7 +3948,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3884,7 +3961,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *MessageContent) GetText() string {
@@ -3974,7 +4051,7 @@ type Mentions struct {
 
 func (x *Mentions) Reset() {
 	*x = Mentions{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3986,7 +4063,7 @@ func (x *Mentions) String() string {
 func (*Mentions) ProtoMessage() {}
 
 func (x *Mentions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3999,7 +4076,7 @@ func (x *Mentions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mentions.ProtoReflect.Descriptor instead.
 func (*Mentions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Mentions) GetNames() []*Mentions_Name {
@@ -4022,7 +4099,7 @@ type LinkPreview struct {
 
 func (x *LinkPreview) Reset() {
 	*x = LinkPreview{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4034,7 +4111,7 @@ func (x *LinkPreview) String() string {
 func (*LinkPreview) ProtoMessage() {}
 
 func (x *LinkPreview) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4047,7 +4124,7 @@ func (x *LinkPreview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPreview.ProtoReflect.Descriptor instead.
 func (*LinkPreview) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *LinkPreview) GetUrl() string {
@@ -4094,7 +4171,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4106,7 +4183,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4119,7 +4196,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -4187,7 +4264,7 @@ type Call struct {
 
 func (x *Call) Reset() {
 	*x = Call{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4199,7 +4276,7 @@ func (x *Call) String() string {
 func (*Call) ProtoMessage() {}
 
 func (x *Call) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4212,7 +4289,7 @@ func (x *Call) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Call.ProtoReflect.Descriptor instead.
 func (*Call) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 // CallStep is what became of a call.
@@ -4227,7 +4304,7 @@ type CallStep struct {
 
 func (x *CallStep) Reset() {
 	*x = CallStep{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4239,7 +4316,7 @@ func (x *CallStep) String() string {
 func (*CallStep) ProtoMessage() {}
 
 func (x *CallStep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4252,7 +4329,7 @@ func (x *CallStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallStep.ProtoReflect.Descriptor instead.
 func (*CallStep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *CallStep) GetKind() CallStep_Kind {
@@ -4286,7 +4363,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4298,7 +4375,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4311,7 +4388,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *App) GetName() string {
@@ -4333,7 +4410,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4345,7 +4422,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4358,7 +4435,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -4399,7 +4476,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4411,7 +4488,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4424,7 +4501,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -4521,7 +4598,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4533,7 +4610,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4546,7 +4623,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -4610,7 +4687,7 @@ type AppPart struct {
 
 func (x *AppPart) Reset() {
 	*x = AppPart{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4622,7 +4699,7 @@ func (x *AppPart) String() string {
 func (*AppPart) ProtoMessage() {}
 
 func (x *AppPart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4635,7 +4712,7 @@ func (x *AppPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppPart.ProtoReflect.Descriptor instead.
 func (*AppPart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *AppPart) GetIndex() uint32 {
@@ -4670,7 +4747,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4682,7 +4759,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4695,7 +4772,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -4723,7 +4800,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4735,7 +4812,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4748,7 +4825,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -4788,7 +4865,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4800,7 +4877,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4813,7 +4890,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *File) GetId() []byte {
@@ -4935,7 +5012,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4947,7 +5024,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4960,7 +5037,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -5100,6 +5177,7 @@ type BoardChange struct {
 	//	*BoardChange_WebApp
 	//	*BoardChange_TimerS
 	//	*BoardChange_SteadyHost
+	//	*BoardChange_LinkSecret
 	//	*BoardChange_Anew
 	Kind          isBoardChange_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
@@ -5108,7 +5186,7 @@ type BoardChange struct {
 
 func (x *BoardChange) Reset() {
 	*x = BoardChange{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5120,7 +5198,7 @@ func (x *BoardChange) String() string {
 func (*BoardChange) ProtoMessage() {}
 
 func (x *BoardChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5133,7 +5211,7 @@ func (x *BoardChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoardChange.ProtoReflect.Descriptor instead.
 func (*BoardChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *BoardChange) GetKind() isBoardChange_Kind {
@@ -5233,6 +5311,15 @@ func (x *BoardChange) GetSteadyHost() []byte {
 	return nil
 }
 
+func (x *BoardChange) GetLinkSecret() []byte {
+	if x != nil {
+		if x, ok := x.Kind.(*BoardChange_LinkSecret); ok {
+			return x.LinkSecret
+		}
+	}
+	return nil
+}
+
 func (x *BoardChange) GetAnew() *Anew {
 	if x != nil {
 		if x, ok := x.Kind.(*BoardChange_Anew); ok {
@@ -5286,6 +5373,10 @@ type BoardChange_SteadyHost struct {
 	SteadyHost []byte `protobuf:"bytes,20,opt,name=steady_host,json=steadyHost,proto3,oneof"` // the device that keeps the only vote (log.md#the-steady-host); empty: none
 }
 
+type BoardChange_LinkSecret struct {
+	LinkSecret []byte `protobuf:"bytes,10,opt,name=link_secret,json=linkSecret,proto3,oneof"` // of the lasting link
+}
+
 type BoardChange_Anew struct {
 	Anew *Anew `protobuf:"bytes,30,opt,name=anew,proto3,oneof"`
 }
@@ -5310,6 +5401,8 @@ func (*BoardChange_TimerS) isBoardChange_Kind() {}
 
 func (*BoardChange_SteadyHost) isBoardChange_Kind() {}
 
+func (*BoardChange_LinkSecret) isBoardChange_Kind() {}
+
 func (*BoardChange_Anew) isBoardChange_Kind() {}
 
 // Anew says that a chat replaces another (spec/members.md#starting-anew).
@@ -5323,7 +5416,7 @@ type Anew struct {
 
 func (x *Anew) Reset() {
 	*x = Anew{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5335,7 +5428,7 @@ func (x *Anew) String() string {
 func (*Anew) ProtoMessage() {}
 
 func (x *Anew) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5348,7 +5441,7 @@ func (x *Anew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Anew.ProtoReflect.Descriptor instead.
 func (*Anew) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Anew) GetChat() []byte {
@@ -5377,7 +5470,7 @@ type Portrait struct {
 
 func (x *Portrait) Reset() {
 	*x = Portrait{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5389,7 +5482,7 @@ func (x *Portrait) String() string {
 func (*Portrait) ProtoMessage() {}
 
 func (x *Portrait) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5402,7 +5495,7 @@ func (x *Portrait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Portrait.ProtoReflect.Descriptor instead.
 func (*Portrait) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Portrait) GetCert() *DeviceCert {
@@ -5436,7 +5529,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5448,7 +5541,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5461,7 +5554,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -5495,7 +5588,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5507,7 +5600,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5520,7 +5613,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -5601,7 +5694,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5613,7 +5706,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5626,7 +5719,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -5683,7 +5776,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5695,7 +5788,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5708,7 +5801,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -5743,7 +5836,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5755,7 +5848,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5768,7 +5861,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -5803,7 +5896,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5815,7 +5908,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5828,7 +5921,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -5883,7 +5976,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5895,7 +5988,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5908,7 +6001,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *State) GetChat() []byte {
@@ -6111,7 +6204,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6123,7 +6216,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6136,7 +6229,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -6176,7 +6269,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6188,7 +6281,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6201,7 +6294,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -6317,7 +6410,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6329,7 +6422,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6342,7 +6435,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -6403,7 +6496,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6415,7 +6508,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6428,7 +6521,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -6492,6 +6585,9 @@ type InviteState struct {
 	ShownFrom     uint64                 `protobuf:"varint,8,opt,name=shown_from,json=shownFrom,proto3" json:"shown_from,omitempty"`
 	Position      uint64                 `protobuf:"varint,9,opt,name=position,proto3" json:"position,omitempty"` // with guest: the state's position at shown_from, or 0 if that is unknown
 	GuestName     string                 `protobuf:"bytes,10,opt,name=guest_name,json=guestName,proto3" json:"guest_name,omitempty"`
+	Lasting       bool                   `protobuf:"varint,11,opt,name=lasting,proto3" json:"lasting,omitempty"`
+	Approval      bool                   `protobuf:"varint,12,opt,name=approval,proto3" json:"approval,omitempty"`
+	Decisions     []*Approval            `protobuf:"bytes,13,rep,name=decisions,proto3" json:"decisions,omitempty"` // oldest first, without invite_key
 	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6499,7 +6595,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6511,7 +6607,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6524,7 +6620,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -6597,6 +6693,27 @@ func (x *InviteState) GetGuestName() string {
 	return ""
 }
 
+func (x *InviteState) GetLasting() bool {
+	if x != nil {
+		return x.Lasting
+	}
+	return false
+}
+
+func (x *InviteState) GetApproval() bool {
+	if x != nil {
+		return x.Approval
+	}
+	return false
+}
+
+func (x *InviteState) GetDecisions() []*Approval {
+	if x != nil {
+		return x.Decisions
+	}
+	return nil
+}
+
 func (x *InviteState) GetKeeper() bool {
 	if x != nil {
 		return x.Keeper
@@ -6620,7 +6737,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6632,7 +6749,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6645,7 +6762,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -6709,7 +6826,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6721,7 +6838,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6734,7 +6851,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -6771,7 +6888,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6783,7 +6900,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6796,7 +6913,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Base) GetState() *State {
@@ -6889,7 +7006,7 @@ type EarlierEvent struct {
 
 func (x *EarlierEvent) Reset() {
 	*x = EarlierEvent{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6901,7 +7018,7 @@ func (x *EarlierEvent) String() string {
 func (*EarlierEvent) ProtoMessage() {}
 
 func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6914,7 +7031,7 @@ func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierEvent.ProtoReflect.Descriptor instead.
 func (*EarlierEvent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *EarlierEvent) GetEvent() *Event {
@@ -6958,7 +7075,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6970,7 +7087,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6983,7 +7100,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -7062,7 +7179,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7074,7 +7191,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7087,7 +7204,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -7759,7 +7876,7 @@ type ServerOffer struct {
 
 func (x *ServerOffer) Reset() {
 	*x = ServerOffer{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7771,7 +7888,7 @@ func (x *ServerOffer) String() string {
 func (*ServerOffer) ProtoMessage() {}
 
 func (x *ServerOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7784,7 +7901,7 @@ func (x *ServerOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOffer.ProtoReflect.Descriptor instead.
 func (*ServerOffer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ServerOffer) GetOrigin() string {
@@ -7890,7 +8007,7 @@ type PushResult struct {
 
 func (x *PushResult) Reset() {
 	*x = PushResult{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7902,7 +8019,7 @@ func (x *PushResult) String() string {
 func (*PushResult) ProtoMessage() {}
 
 func (x *PushResult) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7915,7 +8032,7 @@ func (x *PushResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushResult.ProtoReflect.Descriptor instead.
 func (*PushResult) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *PushResult) GetOutcome() PushResult_Outcome {
@@ -7952,7 +8069,7 @@ type ExcerptKey struct {
 
 func (x *ExcerptKey) Reset() {
 	*x = ExcerptKey{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7964,7 +8081,7 @@ func (x *ExcerptKey) String() string {
 func (*ExcerptKey) ProtoMessage() {}
 
 func (x *ExcerptKey) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7977,7 +8094,7 @@ func (x *ExcerptKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExcerptKey.ProtoReflect.Descriptor instead.
 func (*ExcerptKey) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ExcerptKey) GetDevice() []byte {
@@ -8020,7 +8137,7 @@ type Excerpts struct {
 
 func (x *Excerpts) Reset() {
 	*x = Excerpts{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8032,7 +8149,7 @@ func (x *Excerpts) String() string {
 func (*Excerpts) ProtoMessage() {}
 
 func (x *Excerpts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8045,7 +8162,7 @@ func (x *Excerpts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Excerpts.ProtoReflect.Descriptor instead.
 func (*Excerpts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Excerpts) GetSeq() uint64 {
@@ -8100,7 +8217,7 @@ type PushMemo struct {
 
 func (x *PushMemo) Reset() {
 	*x = PushMemo{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8112,7 +8229,7 @@ func (x *PushMemo) String() string {
 func (*PushMemo) ProtoMessage() {}
 
 func (x *PushMemo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8125,7 +8242,7 @@ func (x *PushMemo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushMemo.ProtoReflect.Descriptor instead.
 func (*PushMemo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *PushMemo) GetChat() []byte {
@@ -8286,7 +8403,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8298,7 +8415,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8311,7 +8428,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -8341,7 +8458,7 @@ type AccountFileAsk struct {
 
 func (x *AccountFileAsk) Reset() {
 	*x = AccountFileAsk{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8353,7 +8470,7 @@ func (x *AccountFileAsk) String() string {
 func (*AccountFileAsk) ProtoMessage() {}
 
 func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8366,7 +8483,7 @@ func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountFileAsk.ProtoReflect.Descriptor instead.
 func (*AccountFileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *AccountFileAsk) GetSealed() []byte {
@@ -8410,7 +8527,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8422,7 +8539,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8435,7 +8552,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -8494,7 +8611,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8506,7 +8623,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8519,7 +8636,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8661,7 +8778,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8673,7 +8790,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8686,7 +8803,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8731,7 +8848,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8743,7 +8860,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8756,7 +8873,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8815,7 +8932,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8827,7 +8944,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8840,7 +8957,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8938,7 +9055,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8950,7 +9067,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8963,7 +9080,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8992,7 +9109,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9004,7 +9121,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9017,7 +9134,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -9052,7 +9169,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9064,7 +9181,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9077,7 +9194,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -9112,7 +9229,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9124,7 +9241,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9137,7 +9254,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -9165,7 +9282,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9177,7 +9294,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9190,7 +9307,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -9221,7 +9338,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9233,7 +9350,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9246,7 +9363,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -9292,7 +9409,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9304,7 +9421,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9317,7 +9434,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -9374,7 +9491,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9386,7 +9503,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9399,7 +9516,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -9433,7 +9550,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9445,7 +9562,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9458,7 +9575,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9471,7 +9588,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9483,7 +9600,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9496,7 +9613,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9516,7 +9633,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9528,7 +9645,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9541,7 +9658,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9569,7 +9686,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9581,7 +9698,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9594,7 +9711,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9622,7 +9739,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9634,7 +9751,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9647,7 +9764,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9677,7 +9794,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9689,7 +9806,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9702,7 +9819,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9746,7 +9863,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9758,7 +9875,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9771,7 +9888,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9821,7 +9938,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9833,7 +9950,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9846,7 +9963,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9882,7 +9999,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9894,7 +10011,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9907,7 +10024,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9933,7 +10050,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9945,7 +10062,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9958,7 +10075,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9980,7 +10097,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9992,7 +10109,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10005,7 +10122,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -10035,7 +10152,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10047,7 +10164,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10060,7 +10177,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -10104,7 +10221,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10116,7 +10233,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10129,7 +10246,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -10170,7 +10287,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10182,7 +10299,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10195,7 +10312,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -10223,7 +10340,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10235,7 +10352,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10248,7 +10365,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -10326,7 +10443,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10338,7 +10455,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10351,7 +10468,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Origin) GetState() *State {
@@ -10387,7 +10504,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10399,7 +10516,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10412,7 +10529,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10520,7 +10637,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10532,7 +10649,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10545,7 +10662,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10646,7 +10763,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10658,7 +10775,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10671,7 +10788,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10719,7 +10836,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10731,7 +10848,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10744,7 +10861,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10766,7 +10883,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10778,7 +10895,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10791,7 +10908,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10825,7 +10942,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10837,7 +10954,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10850,7 +10967,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10871,7 +10988,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10883,7 +11000,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10896,7 +11013,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10931,7 +11048,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10943,7 +11060,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10956,7 +11073,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10985,7 +11102,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10997,7 +11114,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11010,7 +11127,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -11045,7 +11162,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11057,7 +11174,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11070,7 +11187,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -11095,7 +11212,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11107,7 +11224,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11120,7 +11237,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -11188,7 +11305,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11200,7 +11317,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11213,7 +11330,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -11279,7 +11396,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11291,7 +11408,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11304,7 +11421,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -11347,7 +11464,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11359,7 +11476,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11372,7 +11489,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -11409,7 +11526,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11421,7 +11538,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11434,7 +11551,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11476,7 +11593,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11488,7 +11605,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11501,7 +11618,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11532,7 +11649,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11544,7 +11661,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11557,7 +11674,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11606,7 +11723,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11618,7 +11735,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11631,7 +11748,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11659,7 +11776,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11671,7 +11788,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11684,7 +11801,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11721,7 +11838,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11733,7 +11850,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11746,7 +11863,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11831,7 +11948,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11843,7 +11960,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11856,7 +11973,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11889,7 +12006,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11901,7 +12018,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11914,7 +12031,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11929,7 +12046,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11941,7 +12058,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11954,7 +12071,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11991,7 +12108,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12003,7 +12120,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12016,7 +12133,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -12062,7 +12179,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12074,7 +12191,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12087,7 +12204,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -12101,7 +12218,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12113,7 +12230,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12126,7 +12243,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -12154,7 +12271,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12166,7 +12283,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12179,7 +12296,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -12206,7 +12323,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12218,7 +12335,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12231,7 +12348,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -12258,7 +12375,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12270,7 +12387,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12283,7 +12400,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -12354,7 +12471,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12366,7 +12483,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12379,7 +12496,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12441,7 +12558,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12453,7 +12570,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12466,7 +12583,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12690,7 +12807,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12702,7 +12819,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12715,7 +12832,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12752,7 +12869,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12764,7 +12881,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12777,7 +12894,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12908,7 +13025,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12920,7 +13037,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12933,7 +13050,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12977,7 +13094,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12989,7 +13106,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13002,7 +13119,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -13047,7 +13164,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13059,7 +13176,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13072,7 +13189,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -13124,7 +13241,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13136,7 +13253,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13149,7 +13266,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -13201,7 +13318,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13213,7 +13330,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13226,7 +13343,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -13317,7 +13434,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13329,7 +13446,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13342,7 +13459,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -13369,7 +13486,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13381,7 +13498,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13394,7 +13511,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -13415,7 +13532,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13427,7 +13544,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13440,7 +13557,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13469,7 +13586,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13481,7 +13598,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13494,7 +13611,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *AccountSync) GetParts() []*AccountSync_Part {
@@ -13528,7 +13645,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13540,7 +13657,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13553,7 +13670,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13625,7 +13742,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13637,7 +13754,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13650,7 +13767,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13695,7 +13812,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13707,7 +13824,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13720,7 +13837,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13769,7 +13886,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13781,7 +13898,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13794,7 +13911,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13824,7 +13941,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13836,7 +13953,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13849,7 +13966,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13893,7 +14010,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13905,7 +14022,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13918,7 +14035,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13972,7 +14089,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13984,7 +14101,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13997,7 +14114,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -14056,7 +14173,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14068,7 +14185,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14081,7 +14198,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -14148,7 +14265,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14160,7 +14277,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14173,7 +14290,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -14284,7 +14401,7 @@ type Advert struct {
 
 func (x *Advert) Reset() {
 	*x = Advert{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14296,7 +14413,7 @@ func (x *Advert) String() string {
 func (*Advert) ProtoMessage() {}
 
 func (x *Advert) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14309,7 +14426,7 @@ func (x *Advert) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Advert.ProtoReflect.Descriptor instead.
 func (*Advert) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Advert) GetChat() []byte {
@@ -14422,7 +14539,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14434,7 +14551,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14447,7 +14564,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14485,7 +14602,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14497,7 +14614,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14510,7 +14627,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14568,7 +14685,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14580,7 +14697,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14593,7 +14710,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14621,7 +14738,7 @@ type JoinAnswer struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	State    JoinAnswer_State       `protobuf:"varint,1,opt,name=state,proto3,enum=demes.v1.JoinAnswer_State" json:"state,omitempty"`
 	Code     string                 `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`     // why refused
-	Detail   string                 `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"` // WAITING: that the invite has not settled
+	Detail   string                 `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"` // WAITING: that the invite has not settled. REFUSED: why it admits nobody
 	Base     *Base                  `protobuf:"bytes,4,opt,name=base,proto3" json:"base,omitempty"`
 	Contacts []*Contact             `protobuf:"bytes,5,rep,name=contacts,proto3" json:"contacts,omitempty"` // whom else to ask; only for a device with a valid invite
 	// The answer to an empty JoinAsk: the chat that accepts knocks here.
@@ -14648,7 +14765,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14660,7 +14777,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14673,7 +14790,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14827,7 +14944,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14839,7 +14956,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14852,7 +14969,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14886,7 +15003,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14898,7 +15015,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14911,7 +15028,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14986,15 +15103,16 @@ type Contact struct {
 	Keeper          bool                   `protobuf:"varint,5,opt,name=keeper,proto3" json:"keeper,omitempty"`
 	Relays          []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`                               // only in links: where the maker takes requests while it is offline
 	Votes           bool                   `protobuf:"varint,7,opt,name=votes,proto3" json:"votes,omitempty"`                                // only in a chat with a mailbox: the device is in the council
-	Account         []byte                 `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"`                             // only in AddedChat
+	Account         []byte                 `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"`                             // only in AddedChat and a lasting link
 	WakesGuests     bool                   `protobuf:"varint,9,opt,name=wakes_guests,json=wakesGuests,proto3" json:"wakes_guests,omitempty"` // only in links: this keeper is the server that takes a guest's subscription
+	Approval        bool                   `protobuf:"varint,10,opt,name=approval,proto3" json:"approval,omitempty"`                         // only in the first contact of a lasting link: an admin has to approve the guest
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15006,7 +15124,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15019,7 +15137,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -15085,6 +15203,13 @@ func (x *Contact) GetWakesGuests() bool {
 	return false
 }
 
+func (x *Contact) GetApproval() bool {
+	if x != nil {
+		return x.Approval
+	}
+	return false
+}
+
 // Ways helps two members to find a better connection, and to find each other again
 // (spec/wire.md#finding-each-other).
 type Ways struct {
@@ -15103,7 +15228,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15115,7 +15240,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15128,7 +15253,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -15210,7 +15335,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15222,7 +15347,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15235,7 +15360,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15348,7 +15473,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15360,7 +15485,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15373,7 +15498,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15457,7 +15582,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15469,7 +15594,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15482,7 +15607,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15509,7 +15634,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15521,7 +15646,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15534,7 +15659,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15561,7 +15686,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15573,7 +15698,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15586,7 +15711,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15609,7 +15734,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15621,7 +15746,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15634,7 +15759,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15676,7 +15801,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15688,7 +15813,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15701,7 +15826,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15730,7 +15855,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15742,7 +15867,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15755,7 +15880,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15791,7 +15916,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15803,7 +15928,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15816,7 +15941,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15855,7 +15980,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15867,7 +15992,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15880,7 +16005,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15944,7 +16069,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15956,7 +16081,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15969,7 +16094,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15999,7 +16124,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16011,7 +16136,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16024,7 +16149,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -16073,7 +16198,7 @@ type JourneyTiming struct {
 
 func (x *JourneyTiming) Reset() {
 	*x = JourneyTiming{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16085,7 +16210,7 @@ func (x *JourneyTiming) String() string {
 func (*JourneyTiming) ProtoMessage() {}
 
 func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16098,7 +16223,7 @@ func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyTiming.ProtoReflect.Descriptor instead.
 func (*JourneyTiming) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *JourneyTiming) GetWhat() uint32 {
@@ -16133,7 +16258,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16145,7 +16270,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16158,7 +16283,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -16186,7 +16311,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16198,7 +16323,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16211,7 +16336,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -16231,7 +16356,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16243,7 +16368,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16256,7 +16381,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{191}
+	return file_demes_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -16284,7 +16409,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16296,7 +16421,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16309,7 +16434,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{192}
+	return file_demes_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16341,7 +16466,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16353,7 +16478,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16366,7 +16491,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{193}
+	return file_demes_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16435,7 +16560,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16447,7 +16572,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16460,7 +16585,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{194}
+	return file_demes_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16533,7 +16658,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16545,7 +16670,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16558,7 +16683,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{195}
+	return file_demes_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16606,7 +16731,7 @@ type ImportOffer_Import struct {
 
 func (x *ImportOffer_Import) Reset() {
 	*x = ImportOffer_Import{}
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16618,7 +16743,7 @@ func (x *ImportOffer_Import) String() string {
 func (*ImportOffer_Import) ProtoMessage() {}
 
 func (x *ImportOffer_Import) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16662,7 +16787,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16674,7 +16799,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16746,7 +16871,7 @@ type MoveAnswer_Chat struct {
 
 func (x *MoveAnswer_Chat) Reset() {
 	*x = MoveAnswer_Chat{}
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16758,7 +16883,7 @@ func (x *MoveAnswer_Chat) String() string {
 func (*MoveAnswer_Chat) ProtoMessage() {}
 
 func (x *MoveAnswer_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16826,7 +16951,7 @@ type MoveManifest_Value struct {
 
 func (x *MoveManifest_Value) Reset() {
 	*x = MoveManifest_Value{}
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16838,7 +16963,7 @@ func (x *MoveManifest_Value) String() string {
 func (*MoveManifest_Value) ProtoMessage() {}
 
 func (x *MoveManifest_Value) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16879,7 +17004,7 @@ type Mentions_Name struct {
 
 func (x *Mentions_Name) Reset() {
 	*x = Mentions_Name{}
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16891,7 +17016,7 @@ func (x *Mentions_Name) String() string {
 func (*Mentions_Name) ProtoMessage() {}
 
 func (x *Mentions_Name) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16904,7 +17029,7 @@ func (x *Mentions_Name) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mentions_Name.ProtoReflect.Descriptor instead.
 func (*Mentions_Name) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45, 0}
+	return file_demes_proto_rawDescGZIP(), []int{46, 0}
 }
 
 func (x *Mentions_Name) GetText() string {
@@ -16938,7 +17063,7 @@ type Excerpts_Reader struct {
 
 func (x *Excerpts_Reader) Reset() {
 	*x = Excerpts_Reader{}
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16950,7 +17075,7 @@ func (x *Excerpts_Reader) String() string {
 func (*Excerpts_Reader) ProtoMessage() {}
 
 func (x *Excerpts_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16963,7 +17088,7 @@ func (x *Excerpts_Reader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Excerpts_Reader.ProtoReflect.Descriptor instead.
 func (*Excerpts_Reader) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83, 0}
+	return file_demes_proto_rawDescGZIP(), []int{84, 0}
 }
 
 func (x *Excerpts_Reader) GetDevice() []byte {
@@ -16993,7 +17118,7 @@ type PushMemo_Mention struct {
 
 func (x *PushMemo_Mention) Reset() {
 	*x = PushMemo_Mention{}
-	mi := &file_demes_proto_msgTypes[202]
+	mi := &file_demes_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17005,7 +17130,7 @@ func (x *PushMemo_Mention) String() string {
 func (*PushMemo_Mention) ProtoMessage() {}
 
 func (x *PushMemo_Mention) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[202]
+	mi := &file_demes_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17018,7 +17143,7 @@ func (x *PushMemo_Mention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushMemo_Mention.ProtoReflect.Descriptor instead.
 func (*PushMemo_Mention) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84, 0}
+	return file_demes_proto_rawDescGZIP(), []int{85, 0}
 }
 
 func (x *PushMemo_Mention) GetSeq() uint64 {
@@ -17061,7 +17186,7 @@ type PushMemo_Mute struct {
 
 func (x *PushMemo_Mute) Reset() {
 	*x = PushMemo_Mute{}
-	mi := &file_demes_proto_msgTypes[203]
+	mi := &file_demes_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17073,7 +17198,7 @@ func (x *PushMemo_Mute) String() string {
 func (*PushMemo_Mute) ProtoMessage() {}
 
 func (x *PushMemo_Mute) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[203]
+	mi := &file_demes_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17086,7 +17211,7 @@ func (x *PushMemo_Mute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushMemo_Mute.ProtoReflect.Descriptor instead.
 func (*PushMemo_Mute) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84, 1}
+	return file_demes_proto_rawDescGZIP(), []int{85, 1}
 }
 
 func (x *PushMemo_Mute) GetUntilMs() int64 {
@@ -17121,7 +17246,7 @@ type AccountSync_Part struct {
 
 func (x *AccountSync_Part) Reset() {
 	*x = AccountSync_Part{}
-	mi := &file_demes_proto_msgTypes[204]
+	mi := &file_demes_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17133,7 +17258,7 @@ func (x *AccountSync_Part) String() string {
 func (*AccountSync_Part) ProtoMessage() {}
 
 func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[204]
+	mi := &file_demes_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17146,7 +17271,7 @@ func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync_Part.ProtoReflect.Descriptor instead.
 func (*AccountSync_Part) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157, 0}
+	return file_demes_proto_rawDescGZIP(), []int{158, 0}
 }
 
 func (x *AccountSync_Part) GetName() string {
@@ -17345,7 +17470,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04kind\"G\n" +
 	"\x0fKeeperAddresses\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
-	"\taddresses\x18\x02 \x03(\tR\taddresses\"\x94\x02\n" +
+	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xca\x02\n" +
 	"\x06Invite\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x12\n" +
@@ -17359,8 +17484,16 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"shown_from\x18\a \x01(\x04R\tshownFrom\x12\x1d\n" +
 	"\n" +
-	"guest_name\x18\b \x01(\tR\tguestName\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeperJ\x06\b\x84\a\x10\x85\aR\bprologue\"<\n" +
+	"guest_name\x18\b \x01(\tR\tguestName\x12\x18\n" +
+	"\alasting\x18\t \x01(\bR\alasting\x12\x1a\n" +
+	"\bapproval\x18\n" +
+	" \x01(\bR\bapproval\x12\x16\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeperJ\x06\b\x84\a\x10\x85\aR\bprologue\"Y\n" +
+	"\bApproval\x12\x1d\n" +
+	"\n" +
+	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x18\n" +
+	"\arequest\x18\x02 \x01(\fR\arequest\x12\x14\n" +
+	"\x05admit\x18\x03 \x01(\bR\x05admit\"<\n" +
 	"\rHistoryChoice\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x1b\n" +
 	"\tchosen_at\x18\x02 \x01(\x04R\bchosenAt\"A\n" +
@@ -17548,7 +17681,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06action\x18P \x01(\v2\x10.demes.v1.ActionH\x00R\x06action\x12,\n" +
 	"\x05board\x18\xf4\x03 \x01(\v2\x15.demes.v1.BoardChangeR\x05board\x12.\n" +
 	"\bmentions\x18\a \x01(\v2\x12.demes.v1.MentionsR\bmentionsB\x06\n" +
-	"\x04kind\"\x88\x03\n" +
+	"\x04kind\"\xab\x03\n" +
 	"\vBoardChange\x12\"\n" +
 	"\vdescription\x18\x01 \x01(\tH\x00R\vdescription\x12\x1a\n" +
 	"\apicture\x18\x02 \x01(\fH\x00R\apicture\x120\n" +
@@ -17561,7 +17694,10 @@ const file_demes_proto_rawDesc = "" +
 	"\aweb_app\x18\b \x01(\tH\x00R\x06webApp\x12\x19\n" +
 	"\atimer_s\x18\t \x01(\rH\x00R\x06timerS\x12!\n" +
 	"\vsteady_host\x18\x14 \x01(\fH\x00R\n" +
-	"steadyHost\x12$\n" +
+	"steadyHost\x12!\n" +
+	"\vlink_secret\x18\n" +
+	" \x01(\fH\x00R\n" +
+	"linkSecret\x12$\n" +
 	"\x04anew\x18\x1e \x01(\v2\x0e.demes.v1.AnewH\x00R\x04anewB\x06\n" +
 	"\x04kind\"4\n" +
 	"\x04Anew\x12\x12\n" +
@@ -17665,7 +17801,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12\x14\n" +
 	"\x05index\x18\x05 \x01(\x04R\x05index\x12\x18\n" +
 	"\arevoked\x18\x06 \x01(\bR\arevoked\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xc4\x02\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xac\x03\n" +
 	"\vInviteState\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x16\n" +
@@ -17682,7 +17818,10 @@ const file_demes_proto_rawDesc = "" +
 	"\bposition\x18\t \x01(\x04R\bposition\x12\x1d\n" +
 	"\n" +
 	"guest_name\x18\n" +
-	" \x01(\tR\tguestName\x12\x16\n" +
+	" \x01(\tR\tguestName\x12\x18\n" +
+	"\alasting\x18\v \x01(\bR\alasting\x12\x1a\n" +
+	"\bapproval\x18\f \x01(\bR\bapproval\x120\n" +
+	"\tdecisions\x18\r \x03(\v2\x12.demes.v1.ApprovalR\tdecisions\x12\x16\n" +
 	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xe3\x01\n" +
 	"\vKnownDevice\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
@@ -18439,7 +18578,7 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"return_key\x18\a \x01(\fR\treturnKey\x12\x18\n" +
 	"\ainvitee\x18\b \x01(\fR\ainvitee\x12\x16\n" +
-	"\x06server\x18\t \x01(\fR\x06server\"\x81\x02\n" +
+	"\x06server\x18\t \x01(\fR\x06server\"\x9d\x02\n" +
 	"\aContact\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\x12\x12\n" +
@@ -18449,7 +18588,9 @@ const file_demes_proto_rawDesc = "" +
 	"\x06relays\x18\x06 \x03(\tR\x06relays\x12\x14\n" +
 	"\x05votes\x18\a \x01(\bR\x05votes\x12\x18\n" +
 	"\aaccount\x18\b \x01(\fR\aaccount\x12!\n" +
-	"\fwakes_guests\x18\t \x01(\bR\vwakesGuests\"\x8f\x02\n" +
+	"\fwakes_guests\x18\t \x01(\bR\vwakesGuests\x12\x1a\n" +
+	"\bapproval\x18\n" +
+	" \x01(\bR\bapproval\"\x8f\x02\n" +
 	"\x04Ways\x12\x1c\n" +
 	"\taddresses\x18\x01 \x03(\tR\taddresses\x12\x12\n" +
 	"\x04seen\x18\x02 \x01(\tR\x04seen\x12\x16\n" +
@@ -18612,7 +18753,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 205)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 206)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -18656,183 +18797,184 @@ var file_demes_proto_goTypes = []any{
 	(*KeeperChange)(nil),       // 39: demes.v1.KeeperChange
 	(*KeeperAddresses)(nil),    // 40: demes.v1.KeeperAddresses
 	(*Invite)(nil),             // 41: demes.v1.Invite
-	(*HistoryChoice)(nil),      // 42: demes.v1.HistoryChoice
-	(*Revoke)(nil),             // 43: demes.v1.Revoke
-	(*Exclusions)(nil),         // 44: demes.v1.Exclusions
-	(*Removal)(nil),            // 45: demes.v1.Removal
-	(*RemovalProof)(nil),       // 46: demes.v1.RemovalProof
-	(*RemovalBody)(nil),        // 47: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),    // 48: demes.v1.CancelledInvite
-	(*Profile)(nil),            // 49: demes.v1.Profile
-	(*Role)(nil),               // 50: demes.v1.Role
-	(*Settings)(nil),           // 51: demes.v1.Settings
-	(*Credential)(nil),         // 52: demes.v1.Credential
-	(*Voucher)(nil),            // 53: demes.v1.Voucher
-	(*JoinRequest)(nil),        // 54: demes.v1.JoinRequest
-	(*JoinBody)(nil),           // 55: demes.v1.JoinBody
-	(*Message)(nil),            // 56: demes.v1.Message
-	(*Restricted)(nil),         // 57: demes.v1.Restricted
-	(*MessageContent)(nil),     // 58: demes.v1.MessageContent
-	(*Mentions)(nil),           // 59: demes.v1.Mentions
-	(*LinkPreview)(nil),        // 60: demes.v1.LinkPreview
-	(*Activity)(nil),           // 61: demes.v1.Activity
-	(*Call)(nil),               // 62: demes.v1.Call
-	(*CallStep)(nil),           // 63: demes.v1.CallStep
-	(*App)(nil),                // 64: demes.v1.App
-	(*Poll)(nil),               // 65: demes.v1.Poll
-	(*Action)(nil),             // 66: demes.v1.Action
-	(*AppUpdate)(nil),          // 67: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 68: demes.v1.AppPart
-	(*AppNotice)(nil),          // 69: demes.v1.AppNotice
-	(*Choice)(nil),             // 70: demes.v1.Choice
-	(*File)(nil),               // 71: demes.v1.File
-	(*Amend)(nil),              // 72: demes.v1.Amend
-	(*BoardChange)(nil),        // 73: demes.v1.BoardChange
-	(*Anew)(nil),               // 74: demes.v1.Anew
-	(*Portrait)(nil),           // 75: demes.v1.Portrait
-	(*EventRef)(nil),           // 76: demes.v1.EventRef
-	(*Entry)(nil),              // 77: demes.v1.Entry
-	(*Continuation)(nil),       // 78: demes.v1.Continuation
-	(*Stand)(nil),              // 79: demes.v1.Stand
-	(*StandBody)(nil),          // 80: demes.v1.StandBody
-	(*Lines)(nil),              // 81: demes.v1.Lines
-	(*State)(nil),              // 82: demes.v1.State
-	(*Instant)(nil),            // 83: demes.v1.Instant
-	(*MemberState)(nil),        // 84: demes.v1.MemberState
-	(*KeeperState)(nil),        // 85: demes.v1.KeeperState
-	(*GoneState)(nil),          // 86: demes.v1.GoneState
-	(*InviteState)(nil),        // 87: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 88: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 89: demes.v1.HistoryEnd
-	(*Base)(nil),               // 90: demes.v1.Base
-	(*EarlierEvent)(nil),       // 91: demes.v1.EarlierEvent
-	(*Retitled)(nil),           // 92: demes.v1.Retitled
-	(*Frame)(nil),              // 93: demes.v1.Frame
-	(*ServerOffer)(nil),        // 94: demes.v1.ServerOffer
-	(*PushResult)(nil),         // 95: demes.v1.PushResult
-	(*ExcerptKey)(nil),         // 96: demes.v1.ExcerptKey
-	(*Excerpts)(nil),           // 97: demes.v1.Excerpts
-	(*PushMemo)(nil),           // 98: demes.v1.PushMemo
-	(*ServeAsk)(nil),           // 99: demes.v1.ServeAsk
-	(*AccountFileAsk)(nil),     // 100: demes.v1.AccountFileAsk
-	(*SetupLink)(nil),          // 101: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 102: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 103: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 104: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 105: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 106: demes.v1.CallFeedback
-	(*DeletionsAsk)(nil),       // 107: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 108: demes.v1.Deletions
-	(*Deletion)(nil),           // 109: demes.v1.Deletion
-	(*Knock)(nil),              // 110: demes.v1.Knock
-	(*SignedHead)(nil),         // 111: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 112: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 113: demes.v1.ProofLetter
-	(*ContinueAsk)(nil),        // 114: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 115: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 116: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 117: demes.v1.Rejoin
-	(*Judge)(nil),              // 118: demes.v1.Judge
-	(*RevealAsk)(nil),          // 119: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 120: demes.v1.Revealed
-	(*Content)(nil),            // 121: demes.v1.Content
-	(*Raft)(nil),               // 122: demes.v1.Raft
-	(*Events)(nil),             // 123: demes.v1.Events
-	(*Appended)(nil),           // 124: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 125: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 126: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 127: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 128: demes.v1.Settled
-	(*Origin)(nil),             // 129: demes.v1.Origin
-	(*SettledEntry)(nil),       // 130: demes.v1.SettledEntry
-	(*Have)(nil),               // 131: demes.v1.Have
-	(*Power)(nil),              // 132: demes.v1.Power
-	(*PowerHeard)(nil),         // 133: demes.v1.PowerHeard
-	(*Version)(nil),            // 134: demes.v1.Version
-	(*Versions)(nil),           // 135: demes.v1.Versions
-	(*VersionKnown)(nil),       // 136: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 137: demes.v1.Fetch
-	(*Suspicion)(nil),          // 138: demes.v1.Suspicion
-	(*Latency)(nil),            // 139: demes.v1.Latency
-	(*Report)(nil),             // 140: demes.v1.Report
-	(*Status)(nil),             // 141: demes.v1.Status
-	(*StatusDelta)(nil),        // 142: demes.v1.StatusDelta
-	(*Cells)(nil),              // 143: demes.v1.Cells
-	(*Forward)(nil),            // 144: demes.v1.Forward
-	(*Forwarded)(nil),          // 145: demes.v1.Forwarded
-	(*Held)(nil),               // 146: demes.v1.Held
-	(*KnownMarks)(nil),         // 147: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 148: demes.v1.Delivered
-	(*Marks)(nil),              // 149: demes.v1.Marks
-	(*Positions)(nil),          // 150: demes.v1.Positions
-	(*Goodbye)(nil),            // 151: demes.v1.Goodbye
-	(*Handover)(nil),           // 152: demes.v1.Handover
-	(*HandoverBody)(nil),       // 153: demes.v1.HandoverBody
-	(*Typing)(nil),             // 154: demes.v1.Typing
-	(*Hint)(nil),               // 155: demes.v1.Hint
-	(*Realtime)(nil),           // 156: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 157: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 158: demes.v1.Mailbox
-	(*Letter)(nil),             // 159: demes.v1.Letter
-	(*LetterBody)(nil),         // 160: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 161: demes.v1.Acceptance
-	(*Slip)(nil),               // 162: demes.v1.Slip
-	(*Expulsion)(nil),          // 163: demes.v1.Expulsion
-	(*Subscription)(nil),       // 164: demes.v1.Subscription
-	(*Side)(nil),               // 165: demes.v1.Side
-	(*CouncilLetter)(nil),      // 166: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 167: demes.v1.VoterState
-	(*Dispatch)(nil),           // 168: demes.v1.Dispatch
-	(*Prepared)(nil),           // 169: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 170: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 171: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 172: demes.v1.FileLetter
-	(*FilePart)(nil),           // 173: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 174: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 175: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 176: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 177: demes.v1.Enclosed
-	(*Beat)(nil),               // 178: demes.v1.Beat
-	(*Hosting)(nil),            // 179: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 180: demes.v1.JoinAsk
-	(*Advert)(nil),             // 181: demes.v1.Advert
-	(*Admission)(nil),          // 182: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 183: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 184: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 185: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 186: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 187: demes.v1.AddedChat
-	(*Contact)(nil),            // 188: demes.v1.Contact
-	(*Ways)(nil),               // 189: demes.v1.Ways
-	(*Sleep)(nil),              // 190: demes.v1.Sleep
-	(*FileAsk)(nil),            // 191: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 192: demes.v1.ListChanges
-	(*ListRow)(nil),            // 193: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 194: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 195: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 196: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 197: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 198: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 199: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 200: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 201: demes.v1.JourneyAnswer
-	(*JourneyTiming)(nil),      // 202: demes.v1.JourneyTiming
-	(*JourneyPermit)(nil),      // 203: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 204: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 205: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 206: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 207: demes.v1.FileKnown
-	(*Link)(nil),               // 208: demes.v1.Link
-	(*DeviceLink)(nil),         // 209: demes.v1.DeviceLink
-	(*ImportOffer_Import)(nil), // 210: demes.v1.ImportOffer.Import
-	(*MoveAsk_Chat)(nil),       // 211: demes.v1.MoveAsk.Chat
-	(*MoveAnswer_Chat)(nil),    // 212: demes.v1.MoveAnswer.Chat
-	(*MoveManifest_Value)(nil), // 213: demes.v1.MoveManifest.Value
-	(*Mentions_Name)(nil),      // 214: demes.v1.Mentions.Name
-	(*Excerpts_Reader)(nil),    // 215: demes.v1.Excerpts.Reader
-	(*PushMemo_Mention)(nil),   // 216: demes.v1.PushMemo.Mention
-	(*PushMemo_Mute)(nil),      // 217: demes.v1.PushMemo.Mute
-	(*AccountSync_Part)(nil),   // 218: demes.v1.AccountSync.Part
+	(*Approval)(nil),           // 42: demes.v1.Approval
+	(*HistoryChoice)(nil),      // 43: demes.v1.HistoryChoice
+	(*Revoke)(nil),             // 44: demes.v1.Revoke
+	(*Exclusions)(nil),         // 45: demes.v1.Exclusions
+	(*Removal)(nil),            // 46: demes.v1.Removal
+	(*RemovalProof)(nil),       // 47: demes.v1.RemovalProof
+	(*RemovalBody)(nil),        // 48: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),    // 49: demes.v1.CancelledInvite
+	(*Profile)(nil),            // 50: demes.v1.Profile
+	(*Role)(nil),               // 51: demes.v1.Role
+	(*Settings)(nil),           // 52: demes.v1.Settings
+	(*Credential)(nil),         // 53: demes.v1.Credential
+	(*Voucher)(nil),            // 54: demes.v1.Voucher
+	(*JoinRequest)(nil),        // 55: demes.v1.JoinRequest
+	(*JoinBody)(nil),           // 56: demes.v1.JoinBody
+	(*Message)(nil),            // 57: demes.v1.Message
+	(*Restricted)(nil),         // 58: demes.v1.Restricted
+	(*MessageContent)(nil),     // 59: demes.v1.MessageContent
+	(*Mentions)(nil),           // 60: demes.v1.Mentions
+	(*LinkPreview)(nil),        // 61: demes.v1.LinkPreview
+	(*Activity)(nil),           // 62: demes.v1.Activity
+	(*Call)(nil),               // 63: demes.v1.Call
+	(*CallStep)(nil),           // 64: demes.v1.CallStep
+	(*App)(nil),                // 65: demes.v1.App
+	(*Poll)(nil),               // 66: demes.v1.Poll
+	(*Action)(nil),             // 67: demes.v1.Action
+	(*AppUpdate)(nil),          // 68: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 69: demes.v1.AppPart
+	(*AppNotice)(nil),          // 70: demes.v1.AppNotice
+	(*Choice)(nil),             // 71: demes.v1.Choice
+	(*File)(nil),               // 72: demes.v1.File
+	(*Amend)(nil),              // 73: demes.v1.Amend
+	(*BoardChange)(nil),        // 74: demes.v1.BoardChange
+	(*Anew)(nil),               // 75: demes.v1.Anew
+	(*Portrait)(nil),           // 76: demes.v1.Portrait
+	(*EventRef)(nil),           // 77: demes.v1.EventRef
+	(*Entry)(nil),              // 78: demes.v1.Entry
+	(*Continuation)(nil),       // 79: demes.v1.Continuation
+	(*Stand)(nil),              // 80: demes.v1.Stand
+	(*StandBody)(nil),          // 81: demes.v1.StandBody
+	(*Lines)(nil),              // 82: demes.v1.Lines
+	(*State)(nil),              // 83: demes.v1.State
+	(*Instant)(nil),            // 84: demes.v1.Instant
+	(*MemberState)(nil),        // 85: demes.v1.MemberState
+	(*KeeperState)(nil),        // 86: demes.v1.KeeperState
+	(*GoneState)(nil),          // 87: demes.v1.GoneState
+	(*InviteState)(nil),        // 88: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 89: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 90: demes.v1.HistoryEnd
+	(*Base)(nil),               // 91: demes.v1.Base
+	(*EarlierEvent)(nil),       // 92: demes.v1.EarlierEvent
+	(*Retitled)(nil),           // 93: demes.v1.Retitled
+	(*Frame)(nil),              // 94: demes.v1.Frame
+	(*ServerOffer)(nil),        // 95: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 96: demes.v1.PushResult
+	(*ExcerptKey)(nil),         // 97: demes.v1.ExcerptKey
+	(*Excerpts)(nil),           // 98: demes.v1.Excerpts
+	(*PushMemo)(nil),           // 99: demes.v1.PushMemo
+	(*ServeAsk)(nil),           // 100: demes.v1.ServeAsk
+	(*AccountFileAsk)(nil),     // 101: demes.v1.AccountFileAsk
+	(*SetupLink)(nil),          // 102: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 103: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 104: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 105: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 106: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 107: demes.v1.CallFeedback
+	(*DeletionsAsk)(nil),       // 108: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 109: demes.v1.Deletions
+	(*Deletion)(nil),           // 110: demes.v1.Deletion
+	(*Knock)(nil),              // 111: demes.v1.Knock
+	(*SignedHead)(nil),         // 112: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 113: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 114: demes.v1.ProofLetter
+	(*ContinueAsk)(nil),        // 115: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 116: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 117: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 118: demes.v1.Rejoin
+	(*Judge)(nil),              // 119: demes.v1.Judge
+	(*RevealAsk)(nil),          // 120: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 121: demes.v1.Revealed
+	(*Content)(nil),            // 122: demes.v1.Content
+	(*Raft)(nil),               // 123: demes.v1.Raft
+	(*Events)(nil),             // 124: demes.v1.Events
+	(*Appended)(nil),           // 125: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 126: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 127: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 128: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 129: demes.v1.Settled
+	(*Origin)(nil),             // 130: demes.v1.Origin
+	(*SettledEntry)(nil),       // 131: demes.v1.SettledEntry
+	(*Have)(nil),               // 132: demes.v1.Have
+	(*Power)(nil),              // 133: demes.v1.Power
+	(*PowerHeard)(nil),         // 134: demes.v1.PowerHeard
+	(*Version)(nil),            // 135: demes.v1.Version
+	(*Versions)(nil),           // 136: demes.v1.Versions
+	(*VersionKnown)(nil),       // 137: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 138: demes.v1.Fetch
+	(*Suspicion)(nil),          // 139: demes.v1.Suspicion
+	(*Latency)(nil),            // 140: demes.v1.Latency
+	(*Report)(nil),             // 141: demes.v1.Report
+	(*Status)(nil),             // 142: demes.v1.Status
+	(*StatusDelta)(nil),        // 143: demes.v1.StatusDelta
+	(*Cells)(nil),              // 144: demes.v1.Cells
+	(*Forward)(nil),            // 145: demes.v1.Forward
+	(*Forwarded)(nil),          // 146: demes.v1.Forwarded
+	(*Held)(nil),               // 147: demes.v1.Held
+	(*KnownMarks)(nil),         // 148: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 149: demes.v1.Delivered
+	(*Marks)(nil),              // 150: demes.v1.Marks
+	(*Positions)(nil),          // 151: demes.v1.Positions
+	(*Goodbye)(nil),            // 152: demes.v1.Goodbye
+	(*Handover)(nil),           // 153: demes.v1.Handover
+	(*HandoverBody)(nil),       // 154: demes.v1.HandoverBody
+	(*Typing)(nil),             // 155: demes.v1.Typing
+	(*Hint)(nil),               // 156: demes.v1.Hint
+	(*Realtime)(nil),           // 157: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 158: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 159: demes.v1.Mailbox
+	(*Letter)(nil),             // 160: demes.v1.Letter
+	(*LetterBody)(nil),         // 161: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 162: demes.v1.Acceptance
+	(*Slip)(nil),               // 163: demes.v1.Slip
+	(*Expulsion)(nil),          // 164: demes.v1.Expulsion
+	(*Subscription)(nil),       // 165: demes.v1.Subscription
+	(*Side)(nil),               // 166: demes.v1.Side
+	(*CouncilLetter)(nil),      // 167: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 168: demes.v1.VoterState
+	(*Dispatch)(nil),           // 169: demes.v1.Dispatch
+	(*Prepared)(nil),           // 170: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 171: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 172: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 173: demes.v1.FileLetter
+	(*FilePart)(nil),           // 174: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 175: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 176: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 177: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 178: demes.v1.Enclosed
+	(*Beat)(nil),               // 179: demes.v1.Beat
+	(*Hosting)(nil),            // 180: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 181: demes.v1.JoinAsk
+	(*Advert)(nil),             // 182: demes.v1.Advert
+	(*Admission)(nil),          // 183: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 184: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 185: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 186: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 187: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 188: demes.v1.AddedChat
+	(*Contact)(nil),            // 189: demes.v1.Contact
+	(*Ways)(nil),               // 190: demes.v1.Ways
+	(*Sleep)(nil),              // 191: demes.v1.Sleep
+	(*FileAsk)(nil),            // 192: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 193: demes.v1.ListChanges
+	(*ListRow)(nil),            // 194: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 195: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 196: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 197: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 198: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 199: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 200: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 201: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 202: demes.v1.JourneyAnswer
+	(*JourneyTiming)(nil),      // 203: demes.v1.JourneyTiming
+	(*JourneyPermit)(nil),      // 204: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 205: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 206: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 207: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 208: demes.v1.FileKnown
+	(*Link)(nil),               // 209: demes.v1.Link
+	(*DeviceLink)(nil),         // 210: demes.v1.DeviceLink
+	(*ImportOffer_Import)(nil), // 211: demes.v1.ImportOffer.Import
+	(*MoveAsk_Chat)(nil),       // 212: demes.v1.MoveAsk.Chat
+	(*MoveAnswer_Chat)(nil),    // 213: demes.v1.MoveAnswer.Chat
+	(*MoveManifest_Value)(nil), // 214: demes.v1.MoveManifest.Value
+	(*Mentions_Name)(nil),      // 215: demes.v1.Mentions.Name
+	(*Excerpts_Reader)(nil),    // 216: demes.v1.Excerpts.Reader
+	(*PushMemo_Mention)(nil),   // 217: demes.v1.PushMemo.Mention
+	(*PushMemo_Mute)(nil),      // 218: demes.v1.PushMemo.Mute
+	(*AccountSync_Part)(nil),   // 219: demes.v1.AccountSync.Part
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -18845,13 +18987,13 @@ var file_demes_proto_depIdxs = []int32{
 	22,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
 	24,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
 	21,  // 9: demes.v1.AccountNews.import_offer:type_name -> demes.v1.ImportOffer
-	210, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
-	211, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
-	212, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
-	76,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
-	213, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
-	206, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
-	147, // 16: demes.v1.MoveManifest.marks:type_name -> demes.v1.KnownMarks
+	211, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
+	212, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	213, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
+	77,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
+	214, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
+	207, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
+	148, // 16: demes.v1.MoveManifest.marks:type_name -> demes.v1.KnownMarks
 	18,  // 17: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
 	30,  // 18: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
 	31,  // 19: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
@@ -18860,282 +19002,283 @@ var file_demes_proto_depIdxs = []int32{
 	33,  // 22: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
 	18,  // 23: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
 	37,  // 24: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	46,  // 25: demes.v1.Commit.removal_proofs:type_name -> demes.v1.RemovalProof
-	54,  // 26: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	54,  // 27: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	47,  // 25: demes.v1.Commit.removal_proofs:type_name -> demes.v1.RemovalProof
+	55,  // 26: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	55,  // 27: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
 	40,  // 28: demes.v1.KeeperChange.new_addresses:type_name -> demes.v1.KeeperAddresses
-	45,  // 29: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	48,  // 30: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	46,  // 31: demes.v1.Removal.proof:type_name -> demes.v1.RemovalProof
+	46,  // 29: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	49,  // 30: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	47,  // 31: demes.v1.Removal.proof:type_name -> demes.v1.RemovalProof
 	18,  // 32: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
 	18,  // 33: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	76,  // 34: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	72,  // 35: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	71,  // 36: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	61,  // 37: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	71,  // 38: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	60,  // 39: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	59,  // 40: demes.v1.MessageContent.mentions:type_name -> demes.v1.Mentions
-	214, // 41: demes.v1.Mentions.names:type_name -> demes.v1.Mentions.Name
-	65,  // 42: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	64,  // 43: demes.v1.Activity.app:type_name -> demes.v1.App
-	62,  // 44: demes.v1.Activity.call:type_name -> demes.v1.Call
+	77,  // 34: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	73,  // 35: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	72,  // 36: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	62,  // 37: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	72,  // 38: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	61,  // 39: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	60,  // 40: demes.v1.MessageContent.mentions:type_name -> demes.v1.Mentions
+	215, // 41: demes.v1.Mentions.names:type_name -> demes.v1.Mentions.Name
+	66,  // 42: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	65,  // 43: demes.v1.Activity.app:type_name -> demes.v1.App
+	63,  // 44: demes.v1.Activity.call:type_name -> demes.v1.Call
 	1,   // 45: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
 	18,  // 46: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	70,  // 47: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	67,  // 48: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	68,  // 49: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	63,  // 50: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	69,  // 51: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	67,  // 52: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	76,  // 53: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	66,  // 54: demes.v1.Amend.action:type_name -> demes.v1.Action
-	73,  // 55: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	59,  // 56: demes.v1.Amend.mentions:type_name -> demes.v1.Mentions
-	75,  // 57: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	158, // 58: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	74,  // 59: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	71,  // 47: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	68,  // 48: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	69,  // 49: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	64,  // 50: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	70,  // 51: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	68,  // 52: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	77,  // 53: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	67,  // 54: demes.v1.Amend.action:type_name -> demes.v1.Action
+	74,  // 55: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	60,  // 56: demes.v1.Amend.mentions:type_name -> demes.v1.Mentions
+	76,  // 57: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	159, // 58: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	75,  // 59: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
 	18,  // 60: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	14,  // 61: demes.v1.Entry.event:type_name -> demes.v1.Event
 	28,  // 62: demes.v1.Entry.record:type_name -> demes.v1.Record
 	17,  // 63: demes.v1.Continuation.base:type_name -> demes.v1.Head
 	34,  // 64: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	79,  // 65: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	84,  // 66: demes.v1.State.members:type_name -> demes.v1.MemberState
-	86,  // 67: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	87,  // 68: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	80,  // 65: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	85,  // 66: demes.v1.State.members:type_name -> demes.v1.MemberState
+	87,  // 67: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	88,  // 68: demes.v1.State.invites:type_name -> demes.v1.InviteState
 	33,  // 69: demes.v1.State.plan:type_name -> demes.v1.Rank
-	51,  // 70: demes.v1.State.settings:type_name -> demes.v1.Settings
-	83,  // 71: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	85,  // 72: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	42,  // 73: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
+	52,  // 70: demes.v1.State.settings:type_name -> demes.v1.Settings
+	84,  // 71: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	86,  // 72: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	43,  // 73: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
 	18,  // 74: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	83,  // 75: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	84,  // 75: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
 	18,  // 76: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	18,  // 77: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	17,  // 78: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	82,  // 79: demes.v1.Base.state:type_name -> demes.v1.State
-	81,  // 80: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	14,  // 81: demes.v1.Base.found:type_name -> demes.v1.Event
-	92,  // 82: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	182, // 83: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	45,  // 84: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	92,  // 85: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	158, // 86: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	14,  // 87: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
-	14,  // 88: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	122, // 89: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	123, // 90: demes.v1.Frame.events:type_name -> demes.v1.Events
-	128, // 91: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	131, // 92: demes.v1.Frame.have:type_name -> demes.v1.Have
-	137, // 93: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	138, // 94: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	81,  // 95: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	114, // 96: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	139, // 97: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	141, // 98: demes.v1.Frame.status:type_name -> demes.v1.Status
-	151, // 99: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	152, // 100: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	157, // 101: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	154, // 102: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	149, // 103: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	124, // 104: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	115, // 105: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	116, // 106: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	117, // 107: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	118, // 108: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	119, // 109: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	120, // 110: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	111, // 111: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	110, // 112: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	107, // 113: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	108, // 114: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	156, // 115: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	132, // 116: demes.v1.Frame.power:type_name -> demes.v1.Power
-	133, // 117: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	102, // 118: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	158, // 119: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	208, // 120: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	189, // 121: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	171, // 122: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	187, // 123: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
-	94,  // 124: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	169, // 125: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	170, // 126: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	144, // 127: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	145, // 128: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	155, // 129: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 130: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 131: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	104, // 132: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	96,  // 133: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
-	95,  // 134: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	76,  // 135: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 136: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	215, // 137: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
-	16,  // 138: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
-	96,  // 139: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
-	97,  // 140: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
-	16,  // 141: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
-	217, // 142: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
-	76,  // 143: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
-	216, // 144: demes.v1.PushMemo.mentions:type_name -> demes.v1.PushMemo.Mention
-	208, // 145: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	188, // 146: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 147: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	76,  // 148: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 149: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 150: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	103, // 151: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 152: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 153: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	109, // 154: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 155: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	180, // 156: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	111, // 157: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 158: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	111, // 159: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 160: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 161: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	76,  // 162: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	121, // 163: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	46,  // 164: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
-	152, // 165: demes.v1.Raft.handover:type_name -> demes.v1.Handover
-	14,  // 166: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 167: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	125, // 168: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	150, // 169: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	126, // 170: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	150, // 171: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	126, // 172: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	130, // 173: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 174: demes.v1.Settled.head:type_name -> demes.v1.Head
-	111, // 175: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	129, // 176: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	82,  // 177: demes.v1.Origin.state:type_name -> demes.v1.State
-	14,  // 178: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	28,  // 179: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 180: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 181: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 182: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 183: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	134, // 184: demes.v1.Have.version:type_name -> demes.v1.Version
-	46,  // 185: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
-	132, // 186: demes.v1.Have.power:type_name -> demes.v1.Power
-	136, // 187: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	134, // 188: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	140, // 189: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	146, // 190: demes.v1.Status.held:type_name -> demes.v1.Held
-	140, // 191: demes.v1.Status.reports:type_name -> demes.v1.Report
-	111, // 192: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	142, // 193: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	143, // 194: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 195: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	150, // 196: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	146, // 197: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	148, // 198: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	150, // 199: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 200: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 201: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	150, // 202: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	150, // 203: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 204: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	76,  // 205: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	76,  // 206: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	131, // 207: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 208: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	128, // 209: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	174, // 210: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	176, // 211: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	180, // 212: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	166, // 213: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	165, // 214: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	93,  // 215: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	150, // 216: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 217: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	161, // 218: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	162, // 219: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	113, // 220: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	126, // 221: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 222: demes.v1.Slip.head:type_name -> demes.v1.Head
-	176, // 223: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	158, // 224: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	163, // 225: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 226: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	176, // 227: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	46,  // 228: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
-	81,  // 229: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	167, // 230: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	128, // 231: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 232: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	93,  // 233: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	208, // 234: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	218, // 235: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
-	173, // 236: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	76,  // 237: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	175, // 238: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	107, // 239: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	175, // 240: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	175, // 241: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	130, // 242: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	121, // 243: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	108, // 244: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	91,  // 245: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	129, // 246: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	179, // 247: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 248: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	54,  // 249: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	184, // 250: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	208, // 251: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	187, // 252: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	187, // 253: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
-	181, // 254: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
-	19,  // 255: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	99,  // 256: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	100, // 257: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 258: demes.v1.Advert.head:type_name -> demes.v1.Head
-	182, // 259: demes.v1.Advert.admission:type_name -> demes.v1.Admission
-	46,  // 260: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
-	10,  // 261: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	90,  // 262: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	188, // 263: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	186, // 264: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	181, // 265: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
-	18,  // 266: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 267: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	94,  // 268: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 269: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 270: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	188, // 271: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 272: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 273: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	196, // 274: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	204, // 275: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	197, // 276: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	200, // 277: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	192, // 278: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	192, // 279: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	25,  // 280: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
-	193, // 281: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 282: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 283: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 284: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 285: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	76,  // 286: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	203, // 287: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 288: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	202, // 289: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
-	205, // 290: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	207, // 291: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	188, // 292: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	188, // 293: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	23,  // 294: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
-	76,  // 295: demes.v1.PushMemo.Mention.edited:type_name -> demes.v1.EventRef
-	296, // [296:296] is the sub-list for method output_type
-	296, // [296:296] is the sub-list for method input_type
-	296, // [296:296] is the sub-list for extension type_name
-	296, // [296:296] is the sub-list for extension extendee
-	0,   // [0:296] is the sub-list for field type_name
+	42,  // 77: demes.v1.InviteState.decisions:type_name -> demes.v1.Approval
+	18,  // 78: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	17,  // 79: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	83,  // 80: demes.v1.Base.state:type_name -> demes.v1.State
+	82,  // 81: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	14,  // 82: demes.v1.Base.found:type_name -> demes.v1.Event
+	93,  // 83: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	183, // 84: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	46,  // 85: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	93,  // 86: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	159, // 87: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	14,  // 88: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
+	14,  // 89: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	123, // 90: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	124, // 91: demes.v1.Frame.events:type_name -> demes.v1.Events
+	129, // 92: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	132, // 93: demes.v1.Frame.have:type_name -> demes.v1.Have
+	138, // 94: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	139, // 95: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	82,  // 96: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	115, // 97: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	140, // 98: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	142, // 99: demes.v1.Frame.status:type_name -> demes.v1.Status
+	152, // 100: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	153, // 101: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	158, // 102: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	155, // 103: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	150, // 104: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	125, // 105: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	116, // 106: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	117, // 107: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	118, // 108: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	119, // 109: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	120, // 110: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	121, // 111: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	112, // 112: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	111, // 113: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	108, // 114: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	109, // 115: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	157, // 116: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	133, // 117: demes.v1.Frame.power:type_name -> demes.v1.Power
+	134, // 118: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	103, // 119: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	159, // 120: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	209, // 121: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	190, // 122: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	172, // 123: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	188, // 124: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
+	95,  // 125: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	170, // 126: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	171, // 127: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	145, // 128: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	146, // 129: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	156, // 130: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 131: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 132: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	105, // 133: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	97,  // 134: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
+	96,  // 135: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	77,  // 136: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 137: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	216, // 138: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
+	16,  // 139: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
+	97,  // 140: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
+	98,  // 141: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
+	16,  // 142: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
+	218, // 143: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
+	77,  // 144: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
+	217, // 145: demes.v1.PushMemo.mentions:type_name -> demes.v1.PushMemo.Mention
+	209, // 146: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	189, // 147: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 148: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	77,  // 149: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 150: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 151: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	104, // 152: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 153: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 154: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	110, // 155: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 156: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	181, // 157: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	112, // 158: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 159: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	112, // 160: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 161: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 162: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	77,  // 163: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	122, // 164: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	47,  // 165: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
+	153, // 166: demes.v1.Raft.handover:type_name -> demes.v1.Handover
+	14,  // 167: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 168: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	126, // 169: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	151, // 170: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	127, // 171: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	151, // 172: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	127, // 173: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	131, // 174: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 175: demes.v1.Settled.head:type_name -> demes.v1.Head
+	112, // 176: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	130, // 177: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	83,  // 178: demes.v1.Origin.state:type_name -> demes.v1.State
+	14,  // 179: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	28,  // 180: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 181: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 182: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 183: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 184: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	135, // 185: demes.v1.Have.version:type_name -> demes.v1.Version
+	47,  // 186: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
+	133, // 187: demes.v1.Have.power:type_name -> demes.v1.Power
+	137, // 188: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	135, // 189: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	141, // 190: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	147, // 191: demes.v1.Status.held:type_name -> demes.v1.Held
+	141, // 192: demes.v1.Status.reports:type_name -> demes.v1.Report
+	112, // 193: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	143, // 194: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	144, // 195: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 196: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	151, // 197: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	147, // 198: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	149, // 199: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	151, // 200: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 201: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 202: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	151, // 203: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	151, // 204: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 205: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	77,  // 206: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	77,  // 207: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	132, // 208: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 209: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	129, // 210: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	175, // 211: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	177, // 212: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	181, // 213: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	167, // 214: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	166, // 215: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	94,  // 216: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	151, // 217: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 218: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	162, // 219: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	163, // 220: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	114, // 221: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	127, // 222: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 223: demes.v1.Slip.head:type_name -> demes.v1.Head
+	177, // 224: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	159, // 225: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	164, // 226: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 227: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	177, // 228: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	47,  // 229: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
+	82,  // 230: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	168, // 231: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	129, // 232: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 233: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	94,  // 234: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	209, // 235: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	219, // 236: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
+	174, // 237: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	77,  // 238: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	176, // 239: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	108, // 240: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	176, // 241: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	176, // 242: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	131, // 243: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	122, // 244: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	109, // 245: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	92,  // 246: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	130, // 247: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	180, // 248: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 249: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	55,  // 250: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	185, // 251: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	209, // 252: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	188, // 253: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	188, // 254: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
+	182, // 255: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
+	19,  // 256: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	100, // 257: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	101, // 258: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 259: demes.v1.Advert.head:type_name -> demes.v1.Head
+	183, // 260: demes.v1.Advert.admission:type_name -> demes.v1.Admission
+	47,  // 261: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
+	10,  // 262: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	91,  // 263: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	189, // 264: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	187, // 265: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	182, // 266: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
+	18,  // 267: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 268: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	95,  // 269: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 270: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 271: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	189, // 272: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 273: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 274: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	197, // 275: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	205, // 276: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	198, // 277: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	201, // 278: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	193, // 279: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	193, // 280: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	25,  // 281: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
+	194, // 282: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 283: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 284: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 285: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 286: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	77,  // 287: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	204, // 288: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 289: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	203, // 290: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
+	206, // 291: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	208, // 292: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	189, // 293: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	189, // 294: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	23,  // 295: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
+	77,  // 296: demes.v1.PushMemo.Mention.edited:type_name -> demes.v1.EventRef
+	297, // [297:297] is the sub-list for method output_type
+	297, // [297:297] is the sub-list for method input_type
+	297, // [297:297] is the sub-list for extension type_name
+	297, // [297:297] is the sub-list for extension extendee
+	0,   // [0:297] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -19157,19 +19300,19 @@ func file_demes_proto_init() {
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_NewAddresses)(nil),
 	}
-	file_demes_proto_msgTypes[44].OneofWrappers = []any{}
-	file_demes_proto_msgTypes[47].OneofWrappers = []any{
+	file_demes_proto_msgTypes[45].OneofWrappers = []any{}
+	file_demes_proto_msgTypes[48].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 		(*Activity_Call)(nil),
 	}
-	file_demes_proto_msgTypes[52].OneofWrappers = []any{
+	file_demes_proto_msgTypes[53].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 		(*Action_AppPart)(nil),
 		(*Action_CallStep)(nil),
 	}
-	file_demes_proto_msgTypes[58].OneofWrappers = []any{
+	file_demes_proto_msgTypes[59].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -19177,7 +19320,7 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[59].OneofWrappers = []any{
+	file_demes_proto_msgTypes[60].OneofWrappers = []any{
 		(*BoardChange_Description)(nil),
 		(*BoardChange_Picture)(nil),
 		(*BoardChange_Portrait)(nil),
@@ -19188,13 +19331,14 @@ func file_demes_proto_init() {
 		(*BoardChange_WebApp)(nil),
 		(*BoardChange_TimerS)(nil),
 		(*BoardChange_SteadyHost)(nil),
+		(*BoardChange_LinkSecret)(nil),
 		(*BoardChange_Anew)(nil),
 	}
-	file_demes_proto_msgTypes[63].OneofWrappers = []any{
+	file_demes_proto_msgTypes[64].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[79].OneofWrappers = []any{
+	file_demes_proto_msgTypes[80].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -19237,12 +19381,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[116].OneofWrappers = []any{
+	file_demes_proto_msgTypes[117].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[148].OneofWrappers = []any{
+	file_demes_proto_msgTypes[149].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -19256,7 +19400,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   205,
+			NumMessages:   206,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

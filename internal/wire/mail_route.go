@@ -25,7 +25,7 @@ type MailRoute struct {
 	Believes []demes.DeviceID
 	// BelievesAccounts has the people whose other devices are believed too, if they show their certificate.
 	BelievesAccounts []demes.AccountID
-	// IsRevoked reports whether such a device is known to be revoked. It is set with BelievesAccounts.
+	// IsRevoked reports whether such a device is known to be revoked. It may be nil.
 	IsRevoked func(demes.AccountID, demes.DeviceID) bool
 	// Secrets returns the secrets to read at a time in Unix ms. The first is the one to post with.
 	Secrets func(nowMs int64) []demes.Hash
@@ -49,7 +49,8 @@ func (r MailRoute) Accepts(from demes.DeviceID, cert *DeviceCert) bool {
 	}
 	device, account, err := OpenCert(cert)
 	isSenders := err == nil && device == from
-	return isSenders && slices.Contains(r.BelievesAccounts, account) && !r.IsRevoked(account, from)
+	isRevoked := r.IsRevoked != nil && r.IsRevoked(account, from)
+	return isSenders && slices.Contains(r.BelievesAccounts, account) && !isRevoked
 }
 
 // InviteRoute returns the route of a request to join by an invite link.
@@ -62,8 +63,13 @@ func InviteRoute(link *Link) (MailRoute, error) {
 	secret := InviteSecret(id, invite.Public().(ed25519.PublicKey))
 	route := MailRoute{Scope: id, Relays: link.GetContacts()[0].GetRelays(), Secrets: func(int64) []demes.Hash { return []demes.Hash{secret} }}
 	for _, c := range link.GetContacts() {
-		if !c.GetKeeper() {
+		account, namesPerson := Bytes32(c.GetAccount())
+		switch {
+		case c.GetKeeper():
+		case !namesPerson:
 			route.Believes = append(route.Believes, Device(c.GetDevice()))
+		case !slices.Contains(route.BelievesAccounts, account): // a lasting link outlives the devices
+			route.BelievesAccounts = append(route.BelievesAccounts, account)
 		}
 	}
 	return route, nil

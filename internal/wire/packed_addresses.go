@@ -22,7 +22,7 @@ func packAddresses(contacts []*Contact) []*Contact {
 	out := make([]*Contact, 0, len(contacts))
 	for _, c := range contacts {
 		short := &Contact{Device: c.GetDevice(), Name: c.GetName(), Keeper: c.GetKeeper(), Relays: c.GetRelays(), Votes: c.GetVotes(), Addresses: c.GetAddresses()}
-		short.WakesGuests = c.GetWakesGuests()
+		short.WakesGuests, short.Account, short.Approval = c.GetWakesGuests(), c.GetAccount(), c.GetApproval()
 		for len(short.Addresses) > 0 {
 			packed, used := packAddress(short.Addresses)
 			if used == 0 {

@@ -137,6 +137,19 @@ func SealJoin(device, invite ed25519.PrivateKey, body *JoinBody) *JoinRequest {
 // NotReady is the detail of a WAITING answer if the invite has not settled yet, and nobody is awaited.
 const NotReady = "not ready yet"
 
+// Refusal is the detail of a REFUSED answer: why an invite does not admit the guest.
+type Refusal string
+
+// The reasons. A member that knows none gives none.
+const (
+	RefusalCancelled  Refusal = "cancelled"
+	RefusalUsedUp     Refusal = "used-up"
+	RefusalExpired    Refusal = "expired"
+	RefusalMakerGone  Refusal = "maker-gone"  // the device that made it is out
+	RefusalAdminsOnly Refusal = "admins-only" // its maker may no longer invite
+	RefusalDeclined   Refusal = "declined"    // by an admin
+)
+
 // OpenJoin checks the form and signatures of a join request. Whether the invite is valid
 // depends on the log.
 func OpenJoin(r *JoinRequest) (*JoinBody, demes.DeviceID, error) { return Checker{}.OpenJoin(r) }

@@ -967,6 +967,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The group's lasting link, if it has one. Only the founder and admins get it */
+        get: operations["get-lasting-link"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/mailbox": {
         parameters: {
             query?: never;
@@ -3594,6 +3611,8 @@ export interface components {
             imports: components["schemas"]["Import"][];
         };
         Invite: {
+            /** @description It is the group's lasting link, and an admin has to approve each guest. */
+            approval?: boolean;
             /** Format: date-time */
             expires_at: string;
             /** @description By which the link of a chat is listed and cancelled. A link for a new device has none. */
@@ -3609,6 +3628,8 @@ export interface components {
             link: string;
         };
         InviteInputBody: {
+            /** @description With lasting: an admin has to approve each guest. Without approval, guests get no earlier messages. Default: as it is, and true for a new link. A change needs reset. */
+            approval?: boolean;
             /**
              * Format: int64
              * @description Seconds until it stops working. Default: 7 days.
@@ -3616,6 +3637,10 @@ export interface components {
             expires_in_s?: number;
             /** @description Only one keeper can join with it, within 7 days. The other fields have no effect then. */
             keeper?: boolean;
+            /** @description Answer with the group's one lasting link, and make it if there is none: for a year and 1,000 people. Only the founder and admins can. */
+            lasting?: boolean;
+            /** @description With lasting: make a new link. The old one stops working. */
+            reset?: boolean;
             /**
              * Format: int64
              * @description How many people can join with it. Default: 10.
@@ -3645,6 +3670,8 @@ export interface components {
             mailbox?: boolean;
             /** @description A relay has taken the request. A member finds it there, even if this device goes offline. */
             mailed?: boolean;
+            /** @description An admin has to approve each guest of this link. */
+            needs_approval?: boolean;
             /** @description The chat's server can notify this browser when the request is answered. Offer to subscribe. */
             notifies?: boolean;
             /** @description The link names the chat's own server, which needs no consent to public relays. */
@@ -3719,9 +3746,13 @@ export interface components {
         };
         Knock: {
             address: string;
+            /** @description They have the group's lasting link, and no code or address. Only the founder and admins see them. */
+            by_link?: boolean;
             code: string;
             device: string;
             name: string;
+            /** @description This account was removed from the chat before. */
+            was_removed?: boolean;
         };
         KnockEvent: {
             chat: string;
@@ -4225,6 +4256,8 @@ export interface components {
         OpenInvite: {
             /** @description That person's account. They read from when they were added. */
             account?: string;
+            /** @description An admin has to approve each guest. */
+            approval?: boolean;
             /** @description The device that made it. */
             by: components["schemas"]["Peer"];
             /** @description This device made it, or this user is the founder or an admin. */
@@ -4238,6 +4271,8 @@ export interface components {
             id: string;
             /** @description Only a keeper can join with it. */
             keeper: boolean;
+            /** @description It is the group's one lasting link. */
+            lasting?: boolean;
             /**
              * Format: int64
              * @description How many more can join with it.
@@ -7939,6 +7974,38 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-lasting-link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Invite"];
+                };
             };
             /** @description Error */
             default: {

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/problem"
 	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/admission"
 )
 
 // Register adds all operations on chats.
@@ -262,6 +263,10 @@ type inviteInput struct {
 		Uses      int  `json:"uses,omitempty" minimum:"1" maximum:"10000" doc:"How many people can join with it. Default: 10."`
 		ExpiresIn int  `json:"expires_in_s,omitempty" minimum:"1" maximum:"31536000" doc:"Seconds until it stops working. Default: 7 days."`
 		Keeper    bool `json:"keeper,omitempty" doc:"Only one keeper can join with it, within 7 days. The other fields have no effect then."`
+
+		Lasting  bool  `json:"lasting,omitempty" doc:"Answer with the group's one lasting link, and make it if there is none: for a year and 1,000 people. Only the founder and admins can."`
+		Approval *bool `json:"approval,omitempty" doc:"With lasting: an admin has to approve each guest. Without approval, guests get no earlier messages. Default: as it is, and true for a new link. A change needs reset."`
+		Reset    bool  `json:"reset,omitempty" doc:"With lasting: make a new link. The old one stops working."`
 	}
 }
 
@@ -271,7 +276,15 @@ func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*route.Answ
 		return route.Answered(chatInviteView(n, link, "", expires), err)
 	}
 	var uses, seconds int
-	if in.Body != nil {
+	if body := in.Body; body != nil {
+		hasLimits, hasLastingOptions := body.Uses != 0 || body.ExpiresIn != 0, body.Approval != nil || body.Reset
+		if body.Lasting && hasLimits || !body.Lasting && hasLastingOptions {
+			return nil, demes.Problem(demes.CodeBadInput, "These choices do not go together", "Only a lasting link has approval and can be reset. Its uses and time are fixed.")
+		}
+		if body.Lasting {
+			link, err := n.InviteLasting(ctx, in.ChatID(), admission.LastingOptions{Approval: body.Approval, Reset: body.Reset})
+			return answerLasting(ctx, n, in.ChatID(), link, err)
+		}
 		uses, seconds = in.Body.Uses, in.Body.ExpiresIn
 	}
 	link, expires, err := n.Invite(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second)

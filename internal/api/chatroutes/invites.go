@@ -8,12 +8,14 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/admission"
 	"github.com/demes-chat/demes/internal/text/pasted"
 )
 
 func registerInvites(r *route.Registry) {
 	route.Register(r, route.Operation("list-invites", http.MethodGet, "/chats/{chat}/invites", http.StatusOK, "The invite links that still let somebody in"), listInvites)
 	route.Register(r, route.Operation("invite-again", http.MethodPut, "/chats/{chat}/invites", http.StatusOK, "An open link of this device again, naming today's members and keepers. The old one goes on working"), inviteAgain)
+	route.Register(r, route.Operation("get-lasting-link", http.MethodGet, "/chats/{chat}/link", http.StatusOK, "The group's lasting link, if it has one. Only the founder and admins get it"), getLastingLink)
 	route.Register(r, route.Operation("cancel-invite", http.MethodDelete, "/chats/{chat}/invites/{id}", http.StatusAccepted, "Cancel an invite link. The device that made it, the founder and admins can do that"), cancelInvite)
 }
 
@@ -49,6 +51,20 @@ func inviteAgain(ctx context.Context, n *node.Node, in *inviteAgainInput) (*rout
 	}
 	link, expires, err := n.InviteAgain(ctx, in.ChatID(), old)
 	return answerInvite(ctx, n, in.ChatID(), link, expires, err)
+}
+
+func getLastingLink(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[demes.InviteView], error) {
+	link, err := n.LastingLink(ctx, in.ChatID())
+	return answerLasting(ctx, n, in.ChatID(), link, err)
+}
+
+// answerLasting is answerInvite for the group's lasting link.
+func answerLasting(ctx context.Context, n *node.Node, chat demes.ChatID, link admission.LastingLink, err error) (*route.Answer[demes.InviteView], error) {
+	answer, err := answerInvite(ctx, n, chat, link.Link, link.Expires, err)
+	if err == nil {
+		answer.Body.Approval = link.Approval
+	}
+	return answer, err
 }
 
 // answerInvite answers with a link for people, as an address of the chat's browser app, or with err if that is not nil.

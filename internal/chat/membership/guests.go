@@ -25,7 +25,7 @@ func (m *Membership) MayLearnAddresses(from demes.DeviceID, request *wire.JoinRe
 	}
 	invite := m.facts.State().Invites[key]
 	usable := invite != nil && invite.UsesLeft > 0 && invite.NotAfter >= m.facts.Now().Wall
-	return usable && !m.closedInvites()[key]
+	return usable && !m.closedInvites()[key] && !m.IsUnapproved(body)
 }
 
 // SponsorOf returns the person by whose right a device asks to join: the maker of its invite, or its own person if that
@@ -39,7 +39,10 @@ func (m *Membership) SponsorOf(d demes.DeviceID, body *wire.JoinBody) (sponsor d
 	key, _ := wire.Bytes32(body.GetInviteKey())
 	invite := cmp.Or(state.Invites[key], m.UnsettledInvites()[key])
 	isUsable := invite != nil && invite.UsesLeft > 0 && invite.NotAfter >= m.facts.Now().Wall
-	if isUsable && !m.closedInvites()[key] {
+	if isUsable && !m.closedInvites()[key] && !m.isDeclined(body) {
+		if invite.Lasting { // it belongs to the group
+			return sponsor, true
+		}
 		return state.AccountOf(invite.Author), true
 	}
 	_, wasMember := state.Gone[d]

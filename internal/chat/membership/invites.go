@@ -52,7 +52,7 @@ func (m *Membership) CancelInvite(invite Invite) error {
 	if err := m.outbox.CheckWritable(); err != nil {
 		return err
 	}
-	if !m.MayRevoke(m.facts.Self(), invite.Author) {
+	if !m.MayRevoke(m.facts.Self(), &invite.Invite) {
 		return demes.ProblemOf(demes.CodeNotAllowed, "You may not cancel this link", demes.Wordsf("Cancel it on the device of %s that made it, or ask the founder or an admin.", m.roster.Name(invite.Author)))
 	}
 	m.cancel(invite.Key, false)
@@ -60,11 +60,12 @@ func (m *Membership) CancelInvite(invite Invite) error {
 	return nil
 }
 
-// MayRevoke reports whether the revoker may revoke the given author's invites. Only the author, an admin or the
-// founder may.
-func (m *Membership) MayRevoke(revoker, author demes.DeviceID) bool {
+// MayRevoke reports whether a device may revoke an invite: the one to which it belongs, an admin or the founder. The
+// invite is nil if it is unknown.
+func (m *Membership) MayRevoke(revoker demes.DeviceID, invite *ledger.Invite) bool {
 	member := m.facts.State().Members[revoker]
-	return member != nil && (revoker == author || member.Role != demes.RoleMember)
+	isOwner := invite != nil && invite.BelongsTo(revoker)
+	return member != nil && (isOwner || member.Role != demes.RoleMember)
 }
 
 // Cancelled returns the cancellation record of the invite with the given public key, or nil if it was not
@@ -127,7 +128,8 @@ func (m *Membership) closedInvites() map[[32]byte]bool {
 		out[key] = true
 	}
 	for key, invite := range m.facts.State().Invites {
-		out[key] = out[key] || m.facts.State().IsMember(invite.Author) && m.roster.IsOut(invite.Author)
+		isAuthorOut := m.facts.State().IsMember(invite.Author) && m.roster.IsOut(invite.Author)
+		out[key] = out[key] || isAuthorOut && !invite.Lasting
 	}
 	for _, log := range m.facts.Pending().Logs {
 		for _, e := range log {
@@ -148,7 +150,8 @@ func (m *Membership) addClosedByRemoval(e *demes.Event, closed map[[32]byte]bool
 		return
 	}
 	for key, invite := range m.facts.State().Invites {
-		closed[key] = closed[key] || !commit.GetRevokedOwn() || invite.Author != e.ID.Device
+		isAfterRemoval := commit.GetRevokedOwn() && invite.Author == e.ID.Device
+		closed[key] = closed[key] || invite.EndsWithRemoval() && !isAfterRemoval
 	}
 }
 
@@ -160,12 +163,8 @@ func (m *Membership) parseRevoke(e *demes.Event) (key [32]byte, removal, valid b
 		return key, false, false
 	}
 	key, valid = wire.Bytes32(revoke.GetInviteKey())
-	var author demes.DeviceID
 	// The invite need not be committed yet, because recovery from a partition can reorder events.
-	if invite := m.facts.State().Invites[key]; invite != nil {
-		author = invite.Author
-	}
-	return key, revoke.GetRemoval(), valid && m.MayRevoke(e.ID.Device, author)
+	return key, revoke.GetRemoval(), valid && m.MayRevoke(e.ID.Device, m.facts.State().Invites[key])
 }
 
 // inviteSettled cancels a newly settled (committed) invite if its author was unaware that someone had been removed
@@ -176,9 +175,12 @@ func (m *Membership) inviteSettled(e *demes.Event) {
 		head := m.facts.State().Head
 		return unseen && r.GetIndex() < head.Index && r.GetIndex() <= m.facts.Lines().SharedUpTo(r.GetLine(), head.Line)
 	}
-	if invite := (&wire.Invite{}); slices.ContainsFunc(m.roster.Excluded().GetRemovals(), missed) && wire.Unmarshal(e.Payload, invite) == nil {
-		key, _ := wire.Bytes32(invite.GetInviteKey())
-		m.cancel(key, true)
+	made := &wire.Invite{}
+	if !slices.ContainsFunc(m.roster.Excluded().GetRemovals(), missed) || wire.Unmarshal(e.Payload, made) != nil {
+		return
+	}
+	if m.facts.State().InviteOf(e.ID.Device, made).EndsWithRemoval() {
+		m.cancel(wire.HashOf(made.GetInviteKey()), true)
 	}
 }
 
@@ -191,7 +193,7 @@ func (m *Membership) wasUnawareOf(e *demes.Event, r *wire.Removal) bool {
 // invites whose links that person may have.
 func (m *Membership) cancelAll(couldKnow func(Invite) bool) {
 	for _, i := range m.knownInvites() {
-		if couldKnow(i) && !m.facts.Config().Planted.Has(planted.Ajar) {
+		if i.EndsWithRemoval() && couldKnow(i) && !m.facts.Config().Planted.Has(planted.Ajar) {
 			m.cancel(i.Key, true)
 		}
 	}
@@ -203,7 +205,8 @@ func (m *Membership) cancelIfReplaced() {
 		return
 	}
 	for _, i := range m.knownInvites() {
-		if i.Author == m.facts.Self() && !i.Keeper {
+		isInCharge := i.BelongsTo(m.facts.Self()) || i.Lasting && m.MayRevoke(m.facts.Self(), &i.Invite)
+		if isInCharge && !i.Keeper {
 			m.cancel(i.Key, false)
 		}
 	}
@@ -235,7 +238,7 @@ func (m *Membership) revokeCancelled() {
 	for _, i := range m.knownInvites() {
 		why := m.Cancelled(i.Key)
 		payload := wire.Marshal(&wire.Revoke{InviteKey: i.Key[:], Removal: why.GetRemoval()})
-		if why == nil || underWay[string(payload)] || !m.MayRevoke(m.facts.Self(), i.Author) {
+		if why == nil || underWay[string(payload)] || !m.MayRevoke(m.facts.Self(), &i.Invite) {
 			continue
 		}
 		if _, err := m.outbox.Submit(demes.KindRevoke, payload, ""); err != nil {

@@ -27,6 +27,7 @@ type JoinServer struct {
 	open            bool                              // knocks from this machine and private networks are admitted without asking
 	mailed          int                               // how many requests by mail were admitted
 	knocks          map[demes.DeviceID]*knock         // requests without an invite that wait for a decision
+	candidates      map[demes.DeviceID]*candidate     // requests by the lasting link that wait for an admin
 	keepers         map[demes.DeviceID]uint64         // keepers that this device is adding: the sequence number of the event
 	keeperAddresses map[demes.DeviceID]*advertisement // the addresses that keepers advertise
 	bases           map[demes.DeviceID]*joinBase      // join snapshots of newly added devices, until these have connected
@@ -72,6 +73,9 @@ func (js *JoinServer) HandleJoin(from demes.DeviceID, address string, ask *wire.
 	isNewDevice := ask.GetAdvert() == nil && !body.GetKeeper()
 	if answer.GetState() == wire.JoinAnswer_WAITING && isNewDevice && !js.isOut(accountOf(body)) {
 		js.explainToMember(device, accountOf(body), answer)
+	}
+	if answer.GetCode() == string(demes.CodeRefused) {
+		answer.Detail = string(js.WhyRefused(body))
 	}
 	answer.Out = ask.GetReturns() && answer.GetState() == wire.JoinAnswer_REFUSED && js.isOut(accountOf(body))
 	return answer
@@ -141,6 +145,9 @@ func (js *JoinServer) handleVerified(device demes.DeviceID, address string, body
 			return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Base: base}
 		}
 		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+	}
+	if js.needsApproval(device, body) {
+		return js.handleUnapproved(device, address, body, ask)
 	}
 	who, err := js.parseApplicant(body, ask)
 	if err != nil {

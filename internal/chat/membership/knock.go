@@ -85,6 +85,10 @@ func (js *JoinServer) recordKnock(device demes.DeviceID, address string, who *ap
 func (js *JoinServer) StepKnock(from demes.DeviceID, msg *wire.Knock) error {
 	body, device, err := js.facts.Checker().OpenJoin(msg.GetAsk().GetRequest())
 	forThisChat := err == nil && demes.ChatID(wire.HashOf(body.GetChat())) == js.facts.ChatID()
+	if forThisChat && len(body.GetInviteKey()) > 0 {
+		js.stepCandidate(device, body, msg.GetAsk())
+		return nil
+	}
 	if !forThisChat || !isKnock(js.facts.State(), body) || len(msg.GetAddress()) > maxKnockAddress {
 		return fmt.Errorf("knock told by %s: %w", from.Short(), wire.ErrInvalid)
 	}
@@ -114,19 +118,22 @@ func (js *JoinServer) evictKnock(now int64) bool {
 	return false
 }
 
-// Knocks lists the knocks (join requests without an invite) that wait for a decision.
+// Knocks lists the join requests that wait for a decision: those without an invite, then those by the lasting link.
 func (js *JoinServer) Knocks() (out []demes.KnockView) {
 	for _, d := range demes.SortedDevices(js.knocks) {
 		if k := js.knocks[d]; !k.refused && js.membership.admitted[d] == nil && js.facts.Now().Mono-k.receivedAt <= KnockTimeout {
 			out = append(out, demes.KnockView{Device: d.String(), Name: k.name, Code: KnockCode(k.via, d), Address: k.address})
 		}
 	}
-	return out
+	return append(out, js.candidateViews()...)
 }
 
 // Decide accepts or refuses a device's waiting join request. It does not check the user's right to decide; see
 // MayDecideKnocks.
 func (js *JoinServer) Decide(device demes.DeviceID, accept bool) error {
+	if one := js.candidates[device]; one != nil && js.isUndecided(one) {
+		return js.submitApproval(one, accept)
+	}
 	k := js.knocks[device]
 	if k == nil {
 		return demes.Problem(demes.CodeUnknownMember, "This request to join is no longer there", "The device may have given up, or it is a member already. See who is a member with: demes member list.")

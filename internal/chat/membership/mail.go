@@ -61,11 +61,14 @@ func (m *Membership) invitesIn(log []*demes.Event, evenAfterCommit bool) map[[32
 		case demes.KindInvite:
 			i := &wire.Invite{}
 			missedRemoval := slices.ContainsFunc(m.roster.Excluded().GetRemovals(), func(r *wire.Removal) bool { return m.wasUnawareOf(e, r) })
-			if afterCommit || missedRemoval || wire.Unmarshal(e.Payload, i) != nil {
+			if afterCommit || wire.Unmarshal(e.Payload, i) != nil {
 				continue
 			}
-			if key, ok := wire.Bytes32(i.GetInviteKey()); ok {
-				out[key] = m.facts.State().InviteOf(e.ID.Device, i)
+			invite := m.facts.State().InviteOf(e.ID.Device, i)
+			isCancelled := missedRemoval && invite.EndsWithRemoval()
+			lacksRight := invite.Lasting && !m.roster.HasAdminRights(e.ID.Device, 0)
+			if key, ok := wire.Bytes32(i.GetInviteKey()); ok && !isCancelled && !lacksRight {
+				out[key] = invite
 			}
 		}
 	}

@@ -51,6 +51,7 @@ type Membership struct {
 	admitted      map[demes.DeviceID]*applicant // accepted by this device, not settled yet
 	removals      map[demes.DeviceID]bool       // to be removed by this device, not settled yet
 	rejoins       map[demes.DeviceID][]byte     // external commits that members asked this device to put into the log
+	ended         []endedInvite                 // oldest first
 	refreshWanted bool                          // this device wants new keys: a commit without other changes will do
 	enforced      bool                          // nothing has changed since Enforce last ran
 	addedAt       int64                         // Mono ms when this device last made a commit that adds members; 0: never
@@ -74,6 +75,7 @@ func New(
 	m.joinServer = &JoinServer{facts: m.facts, roster: m.roster, peers: m.peers, hosts: m.hosts, out: m.out, outbox: m.outbox, membership: m}
 	m.joinServer.knocks, m.admitted = map[demes.DeviceID]*knock{}, map[demes.DeviceID]*applicant{}
 	m.removals, m.joinServer.keepers = map[demes.DeviceID]bool{}, map[demes.DeviceID]uint64{}
+	m.joinServer.candidates = map[demes.DeviceID]*candidate{}
 	m.joinServer.keeperAddresses = map[demes.DeviceID]*advertisement{}
 	m.rejoins, m.joinServer.bases = map[demes.DeviceID][]byte{}, map[demes.DeviceID]*joinBase{}
 	return m
@@ -184,6 +186,7 @@ func (m *Membership) MembersChanged() {
 	in := func(device demes.DeviceID) bool { return m.facts.State().Members[device] != nil }
 	// If these stayed queued, this device might add a device again after its removal, or remove one that has returned.
 	maps.DeleteFunc(m.joinServer.knocks, func(device demes.DeviceID, _ *knock) bool { return in(device) })
+	maps.DeleteFunc(m.joinServer.candidates, func(device demes.DeviceID, _ *candidate) bool { return in(device) })
 	maps.DeleteFunc(m.admitted, func(device demes.DeviceID, _ *applicant) bool { return in(device) })
 	maps.DeleteFunc(m.removals, func(device demes.DeviceID, _ bool) bool { return !in(device) })
 	m.out.Notify(session.Notice{Kind: session.NoticeMembers})

@@ -18,7 +18,7 @@ import (
 func (m *Membership) signRemovalProofs(removals []*wire.Removal) {
 	var own [][]byte
 	for _, i := range m.knownInvites() {
-		if i.Author == m.facts.Self() {
+		if i.Author == m.facts.Self() && i.EndsWithRemoval() {
 			own = append(own, i.Key[:])
 		}
 	}

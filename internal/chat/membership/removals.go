@@ -18,6 +18,7 @@ import (
 // Restore loads the persisted membership state after a restart: this device's proof of membership, the member
 // removals and the cancelled invites.
 func (m *Membership) Restore(values journal.Values) error {
+	m.restoreEnded(values)
 	return errors.Join(m.joinServer.restoreAdmission(values[valueAdmission]), m.joinServer.restoreBases(values[ValueBases]), m.restoreExcluded(values))
 }
 

@@ -81,6 +81,7 @@ const (
 	partHistory     part = "history"
 	partTimer       part = "asked-timer"
 	partAnew        part = "anew"
+	partLinkSecret  part = "lasting-link"
 	partWebApp      part = "browser-app" // sorts before the portraits, which may be cut off
 	partSteadyHost  part = "host"
 	portraitPrefix       = "portrait:" // followed by an account
@@ -117,6 +118,8 @@ func newPosting(e *demes.Event, plain []byte, says *wire.BoardChange, index uint
 		p.part = partSteadyHost
 	case *wire.BoardChange_Anew:
 		p.part = partAnew
+	case *wire.BoardChange_LinkSecret:
+		p.part = partLinkSecret
 	case *wire.BoardChange_TimerS:
 		if kind.TimerS <= ledger.MaxDisappear/1000 {
 			p.part = partTimer

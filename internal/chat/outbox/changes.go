@@ -143,6 +143,18 @@ func (o *Outbox) InviteByName(key ed25519.PublicKey, uses uint32, validForMs int
 	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, BySetting: true, Guest: guest[:], GuestName: name, ShownFrom: addedAt}, validForMs)
 }
 
+// InviteLasting queues the group's lasting invite, which replaces an earlier one. Only the founder and admins can do this.
+func (o *Outbox) InviteLasting(key ed25519.PublicKey, needsApproval bool) (notAfter int64, err error) {
+	state := o.facts.State()
+	switch {
+	case !o.roster.HasAdminRights(o.facts.Self(), 0):
+		return 0, feature.AdminsOnly()
+	case !state.Live || state.Rules() < wire.HistoryRules: // under older rules it would admit anybody
+		return 0, demes.Problem(demes.CodeWrongPhase, "This group cannot have a lasting link yet", "Try again when it has started, and its members have updated DeMes.")
+	}
+	return o.invite(&wire.Invite{InviteKey: key, Uses: ledger.MaxInviteUses, Lasting: true, Approval: needsApproval}, InviteMaxTTL)
+}
+
 // InviteKeeper queues a single-use invite for a keeper (storage-only peer), and returns its expiry in Unix ms.
 // Redeeming the invite grants no membership, not even to the keeper's operator.
 func (o *Outbox) InviteKeeper(key ed25519.PublicKey) (notAfter int64, err error) {

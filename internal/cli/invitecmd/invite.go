@@ -32,6 +32,8 @@ type inviteFlags struct {
 	again               string
 	expires             humanparse.Span
 	keeper, message, qr bool
+
+	lasting, noApproval, reset bool
 }
 
 // Invite makes "demes invite".
@@ -57,6 +59,11 @@ DeMes. A pipe or a file gets only the link, unless you add --message.
 Guests see no earlier messages, unless the chat's history is on when they join:
 see demes chat settings --history.
 
+With --lasting, you get the group's one link for a poster: for a year and 1,000
+people. It is made once, and every admin can print it. An admin lets each guest
+in: see demes member knocks. With --no-approval anybody gets in, without earlier
+messages. --reset ends the link and makes a new one, with approval by default.
+
 With --keeper, the link is for one device that runs "demes serve". Nobody
 can use it to read the chat.`,
 		Args: f.check,
@@ -76,6 +83,12 @@ func (f *inviteFlags) addTo(command *cobra.Command) {
 	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one server join, which stores encrypted messages")
 	command.Flags().BoolVar(&f.message, "message", false, "print the whole invitation, also into a pipe or a file")
 	command.Flags().StringVar(&f.again, "again", "", "print this open `LINK` again, with today's members; - reads it from standard input")
+	command.Flags().BoolVar(&f.lasting, "lasting", false, "print the group's lasting link, and make it if there is none")
+	command.Flags().BoolVar(&f.noApproval, "no-approval", false, "with --lasting: let guests in without asking an admin")
+	command.Flags().BoolVar(&f.reset, "reset", false, "with --lasting: end the link, and make a new one")
+	for _, other := range []string{"uses", "expires", "keeper", "again"} {
+		command.MarkFlagsMutuallyExclusive("lasting", other)
+	}
 	for _, other := range []string{"uses", "expires", "keeper"} {
 		command.MarkFlagsMutuallyExclusive("again", other)
 	}
@@ -87,6 +100,8 @@ func (f *inviteFlags) addTo(command *cobra.Command) {
 
 func (f *inviteFlags) check(cmd *cobra.Command, args []string) error {
 	switch flags := cmd.Flags(); {
+	case (f.noApproval || f.reset) && !f.lasting:
+		return console.Usagef("--no-approval and --reset need --lasting")
 	case flags.Changed("uses") && (f.uses < 1 || f.uses > maxUses):
 		return console.Usagef("--uses takes a number from 1 to %d", maxUses)
 	case flags.Changed("expires") && (f.expires.Length() < time.Second || f.expires.Length() > maxInviteLifetime):
@@ -100,6 +115,15 @@ func (f *inviteFlags) request() map[string]any {
 	body := map[string]any{}
 	if f.keeper {
 		body["keeper"] = true
+	}
+	if f.lasting {
+		body["lasting"] = true
+	}
+	if f.reset {
+		body["reset"] = true
+	}
+	if f.noApproval || f.reset {
+		body["approval"] = !f.noApproval
 	}
 	if f.uses != 0 {
 		body["uses"] = f.uses
@@ -143,11 +167,17 @@ func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
 	if isWebInvite(made) {
 		warnOfBrowserGuests(t, byMail)
 	}
-	if t.Chat.Settings.History && !f.keeper {
+	isOpenToAll := f.lasting && !made.Approval
+	if made.Approval {
+		t.Warn("An admin has to let each guest in", "To see who waits: demes member knocks")
+	} else if isOpenToAll {
+		t.Warn("Anybody with this link gets in, without earlier messages", "Removing a member ends the link.")
+	}
+	if t.Chat.Settings.History && !f.keeper && !isOpenToAll {
 		_, imported := t.CountImported(ctx)
 		t.Warn("Guests see this chat's earlier messages", strings.TrimSpace(t.Extent(imported)+" To change that: demes chat settings --history off"))
 	}
-	if made.OnlyHere && !f.keeper && !byMail {
+	if made.OnlyHere && !f.keeper && !f.lasting && !byMail {
 		t.Warn("This link names only this device", "While it is offline, guests wait, unless they find another member in their local network. Once others have joined, demes invite --again LINK adds them.")
 	}
 	return nil
@@ -270,6 +300,8 @@ func invitees(i demes.OpenInviteView) string {
 		return i.For
 	case i.Keeper:
 		return "1 server"
+	case i.Approval:
+		return fmt.Sprintf("%d people, if an admin agrees", i.UsesLeft)
 	case i.UsesLeft == 1:
 		return "1 person"
 	}

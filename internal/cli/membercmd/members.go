@@ -2,6 +2,7 @@
 package membercmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -192,21 +193,32 @@ func Knocks(p *task.Program) *cobra.Command {
 	command := p.ChatCommand(&cobra.Command{
 		Use:   "knocks",
 		Short: "List people who ask to join a chat, and let them in",
-		Long:  "List people who ask to join a chat without an invite. To let them in, use\ndemes member knocks admit.",
+		Long:  "List people who ask to join a chat, by its lasting link or without an invite.\nTo let them in, use demes member knocks admit.",
 		Args:  cmdline.NoCommand,
 	}, func(_ context.Context, t *task.Task) error {
 		rows := [][]string{{"DEVICE", "NAME", "CODE", "FROM"}}
 		for _, knock := range t.Chat.Knocks {
-			rows = append(rows, []string{wording.Short(knock.Device), knock.Name, knock.Code, knock.Address})
+			rows = append(rows, []string{wording.Short(knock.Device), knock.Name, cmp.Or(knock.Code, "-"), originOf(knock)})
 		}
 		t.PrintResultTable(t.Chat, rows)
 		return nil
 	})
 	command.AddCommand(
-		decideCommand(p, true, "admit NAME", "Let a person in", "Let a person in. First compare the code: both of you must see the same."),
+		decideCommand(p, true, "admit NAME", "Let a person in", "Let a person in. If there is a code, both of you must see the same."),
 		decideCommand(p, false, "refuse NAME", "Turn a person away", "Turn a person away."),
 	)
 	return command
+}
+
+// originOf says where a request to join comes from.
+func originOf(knock demes.KnockView) string {
+	switch {
+	case knock.WasRemoved:
+		return "the lasting link; was removed before"
+	case knock.ByLink:
+		return "the lasting link"
+	}
+	return knock.Address
 }
 
 func decideCommand(p *task.Program, admit bool, use, short, long string) *cobra.Command {

@@ -184,6 +184,8 @@ func JoinProgress(join demes.JoinView) string {
 		line = mailedJoin(join)
 	case join.Problem != nil:
 		line = join.Problem.Title + ": " + join.Problem.Detail
+	case join.State == demes.JoinKnocking && join.NeedsApproval:
+		line = "waiting for an admin to let you in"
 	case join.State == demes.JoinWaiting && join.Waits != "":
 		line = "accepted; waiting for " + join.Waits
 	}

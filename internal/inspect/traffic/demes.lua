@@ -692,6 +692,11 @@ schema = {
     [1] = { name = "marks", form = "message", encoding = 2, repeated = true, inner = "mark" },
     [2] = { name = "receipts", form = "message", encoding = 2, inner = "direct_receipts" },
   },
+  ["approval"] = {
+    [1] = { name = "invite_key", form = "size", encoding = 2 },
+    [2] = { name = "request", form = "size", encoding = 2 },
+    [3] = { name = "admit", form = "bool", encoding = 0 },
+  },
   ["base"] = {
     [1] = { name = "state", form = "message", encoding = 2, inner = "state" },
     [2] = { name = "lines", form = "message", encoding = 2, inner = "lines" },
@@ -788,6 +793,7 @@ schema = {
     [7] = { name = "votes", form = "bool", encoding = 0 },
     [8] = { name = "account", form = "id", encoding = 2 },
     [9] = { name = "wakes_guests", form = "bool", encoding = 0 },
+    [10] = { name = "approval", form = "bool", encoding = 0 },
   },
   ["content"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
@@ -872,7 +878,7 @@ schema = {
     [6] = { name = "seen", form = "message", encoding = 2, inner = "head" },
     [7] = { name = "lamport", form = "uint", encoding = 0 },
     [8] = { name = "sent_at_ms", form = "int", encoding = 0 },
-    [9] = { name = "kind", form = "enum", encoding = 0, names = { [1] = "found", [2] = "start", [3] = "commit", [4] = "leave", [5] = "invite", [6] = "revoke", [7] = "role", [8] = "profile", [9] = "settings", [10] = "keeper", [11] = "history", [16] = "message", [17] = "amend", } },
+    [9] = { name = "kind", form = "enum", encoding = 0, names = { [1] = "found", [2] = "start", [3] = "commit", [4] = "leave", [5] = "invite", [6] = "revoke", [7] = "role", [8] = "profile", [9] = "settings", [10] = "keeper", [11] = "history", [12] = "approval", [16] = "message", [17] = "amend", } },
     [10] = { name = "payload_hash", form = "hash", encoding = 2 },
     [11] = { name = "content_commit", form = "size", encoding = 2 },
   },
@@ -1092,6 +1098,9 @@ schema = {
     [8] = { name = "shown_from", form = "uint", encoding = 0 },
     [9] = { name = "position", form = "uint", encoding = 0 },
     [10] = { name = "guest_name", form = "size", encoding = 2 },
+    [11] = { name = "lasting", form = "bool", encoding = 0 },
+    [12] = { name = "approval", form = "bool", encoding = 0 },
+    [13] = { name = "decisions", form = "message", encoding = 2, repeated = true, inner = "approval" },
     [20] = { name = "keeper", form = "bool", encoding = 0 },
   },
   ["join_answer"] = {

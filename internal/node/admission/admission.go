@@ -1,6 +1,6 @@
 // Package admission is how people get into chats, as a member sees it. The guest's side is package join.
 //
-//	Inviter       invite.go, open_invites.go, guides.go: invite links
+//	Inviter       invite.go, lasting.go, open_invites.go, guides.go: invite links
 //	Door          door.go, lobby.go: the answers to join requests
 //	Founder       people.go, founding.go, anew.go, stranded_guests.go: chats with people whom the user knows
 //	Offerer       offers.go, offers_mail.go: delivers their invitations, for package invites

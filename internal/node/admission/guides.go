@@ -26,13 +26,23 @@ const (
 func (iv *Inviter) guestContacts(c *chat.Chat, maxMembers int) []*wire.Contact {
 	contacts := directory.Contacts(c, iv.cfg.Addresses(), maxMembers)
 	for _, one := range contacts {
-		name := []rune(c.Roster().Name(wire.Device(one.GetDevice())))
-		if len(name) > maxLinkName {
-			name = append(name[:maxLinkName-1], '…')
-		}
-		one.Name = string(name)
+		one.Name = nameInLink(c, wire.Device(one.GetDevice()))
 	}
 	contacts[0].Keeper = c.Facts().IsKeeper()
+	return iv.appendKeepers(c, contacts)
+}
+
+// nameInLink returns a member's name, shortened to maxLinkName.
+func nameInLink(c *chat.Chat, d demes.DeviceID) string {
+	name := []rune(c.Roster().Name(d))
+	if len(name) > maxLinkName {
+		name = append(name[:maxLinkName-1], '…')
+	}
+	return string(name)
+}
+
+// appendKeepers appends up to maxLinkKeepers of the chat's keepers to a list of members.
+func (iv *Inviter) appendKeepers(c *chat.Chat, contacts []*wire.Contact) []*wire.Contact {
 	members := len(contacts)
 	for _, d := range c.Servers().ActiveKeepers() {
 		if d != iv.cfg.Me.Device && len(contacts) < members+maxLinkKeepers {

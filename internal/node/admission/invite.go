@@ -170,7 +170,7 @@ func (iv *Inviter) InviteAgain(ctx context.Context, id demes.ChatID, old string)
 		return "", time.Time{}, err
 	}
 	at := slices.IndexFunc(open, func(i demes.OpenInviteView) bool {
-		return i.ID == invites.ID(key) && i.By.Device == iv.cfg.Me.Device.String()
+		return i.ID == invites.ID(key) && i.By.Device == iv.cfg.Me.Device.String() && !i.Lasting
 	})
 	if at < 0 {
 		return "", time.Time{}, demes.Problem(demes.CodeUnknownInvite, "This device has no such open link", "Create a new one.")

@@ -40,7 +40,8 @@ func (iv *Inviter) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenIn
 			out = append(out, demes.OpenInviteView{
 				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Roster().Name(i.Author)}, UsesLeft: int(i.UsesLeft),
 				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: !i.Keeper && c.Facts().State().SharesHistory(&i.Invite), Keeper: i.Keeper,
-				For: cmp.Or(named[i.Key], wire.GetLine(i.GuestName)), CanCancel: at < len(revocable) && c.Membership().MayRevoke(c.Facts().Self(), i.Author),
+				For: cmp.Or(named[i.Key], wire.GetLine(i.GuestName)), CanCancel: at < len(revocable) && c.Membership().MayRevoke(c.Facts().Self(), &i.Invite),
+				Lasting: i.Lasting, Approval: i.Approval,
 			})
 			if i.IsByName() {
 				out[len(out)-1].Account = i.Guest.String()

@@ -40,9 +40,10 @@ const (
 // answer is one member's response, or the best response of a round.
 type answer struct {
 	verdict verdict
-	code    demes.Code  // of a refusal
-	out     bool        // of a refusal: the person has left or was removed
-	waits   demes.Words // names of those who have to be online before the admission settles
+	code    demes.Code   // of a refusal
+	reason  wire.Refusal // of a refusal; empty: unknown
+	out     bool         // of a refusal: the person has left or was removed
+	waits   demes.Words  // names of those who have to be online before the admission settles
 }
 
 // parseAnswer classifies a member's response to a join request.
@@ -59,7 +60,7 @@ func parseAnswer(a *wire.JoinAnswer) answer {
 		return answer{verdict: knocking}
 	case wire.JoinAnswer_REFUSED:
 		if code := demes.Code(a.GetCode()); code != demes.CodeTooMany {
-			return answer{verdict: declined, code: code, out: a.GetOut()}
+			return answer{verdict: declined, code: code, reason: wire.Refusal(a.GetDetail()), out: a.GetOut()}
 		}
 		return answer{verdict: busy}
 	}
@@ -240,12 +241,28 @@ func (j *join) refusalError(said answer) error {
 	case j.link == nil:
 		return demes.Problem(demes.CodeRefused, "Your request was declined",
 			"A member can still send you an invite link.")
-	case j.joins.cfg.Now().Wall > j.link.GetNotAfterMs():
+	case said.reason == wire.RefusalDeclined:
+		return demes.Problem(demes.CodeRefused, "Your request was declined", "An admin of the group did not let you in.")
+	case said.reason == wire.RefusalExpired, j.joins.cfg.Now().Wall > j.link.GetNotAfterMs():
 		return demes.ProblemOf(demes.CodeInviteExpired, "This invite link has expired",
 			demes.Wordsf("It was valid until %s. Ask for a new link.", timeValue(j.link.GetNotAfterMs())))
 	}
-	return demes.Problem(demes.CodeRefused, "This invite link no longer works",
-		"It was cancelled, it was used too often, it has expired, or the member who created it has left, or went offline before the others heard of it. Ask for a new link.")
+	return demes.ProblemOf(demes.CodeRefused, "This invite link no longer works", describeRefusal(said.reason)+" Ask for a new link.")
+}
+
+// describeRefusal says why an invite has ended.
+func describeRefusal(reason wire.Refusal) demes.Words {
+	switch reason {
+	case wire.RefusalCancelled:
+		return "It was cancelled."
+	case wire.RefusalUsedUp:
+		return "It was used as often as it allows."
+	case wire.RefusalMakerGone:
+		return "The device that made it is no longer in the chat."
+	case wire.RefusalAdminsOnly:
+		return "Only admins may invite to this chat now."
+	}
+	return "The members who answered do not accept it."
 }
 
 // timeoutError returns the user-facing error for a join that reached its deadline without being admitted or

@@ -75,8 +75,8 @@ func (j *join) requestByMail(ctx context.Context) {
 	request := j.datedRequest()
 	j.withRevocations(ctx, request, func(ctx context.Context) {
 		route.Believes = slices.DeleteFunc(route.Believes, j.joins.isRevoked)
-		route.IsWithdrawn = j.cancelled.Load()
-		j.orphaned.Store(len(route.Believes) == 0)
+		route.IsWithdrawn, route.IsRevoked = j.cancelled.Load(), j.joins.cfg.Revoked.Has
+		j.orphaned.Store(len(route.Believes)+len(route.BelievesAccounts) == 0)
 		if refusal := j.exchangeByMail(ctx, route, request); refusal != nil {
 			j.refuse(parseAnswer(refusal))
 			j.retryNow()
@@ -126,6 +126,9 @@ func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
 		j.orphaned.Store(true)
 	}
 	j.hasReadBox.Store(true)
+	if waiting != nil {
+		j.isApproved.Store(true)
+	}
 	j.setVoters(waiting.GetContacts())
 	if waiting != nil && j.recordOwnVoters(waiting) {
 		j.retryNow() // the join's goroutine persists them
@@ -180,11 +183,16 @@ func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 	case j.offered: // the user has never seen a link
 	case j.joins.cfg.Now().Wall > j.until+wire.InviteBoxMs: // no member reads the box any more
 		return demes.Problem(demes.CodeInviteExpired, expiredTitle, expiredDetail).View()
+	case j.orphaned.Load() && j.hasLastingLink():
+		detail = "The admins whom this link names seem to have left the group. Ask for its new link."
 	case j.orphaned.Load():
 		detail = "This link waits for the device that made it. If that is lost or stays offline, ask a member for a new link."
 	case j.own.Load().GetNeedsOwn(): // a member has seen the request in time
 	case j.joins.cfg.Now().Wall > j.until:
 		detail = "The link has expired. If a member has seen your request before that, you will join when a member next opens DeMes."
+	case j.view.NeedsApproval && !j.isApproved.Load():
+		detail = awaitsApproval
+	case j.hasLastingLink(): // its expiry is far away
 	default:
 		detail += demes.Wordsf(" One member has to open it before the link expires, on %s.", timeValue(j.until))
 	}

@@ -68,7 +68,8 @@ func (j *join) round(ctx context.Context, wake <-chan struct{}) (best answer) {
 		case r := <-replies:
 			running--
 			j.responses.record(r.from, r.answer)
-			if r.verdict > best.verdict {
+			addsReason := r.verdict == best.verdict && best.reason == "" && r.reason != ""
+			if r.verdict > best.verdict || addsReason {
 				best = r.answer
 			}
 			if r.verdict == welcomed {
@@ -222,12 +223,7 @@ func (j *join) enter(ctx context.Context, from demes.DeviceID, base *wire.Base) 
 	if j.returns && j.offered && !j.hasOtherDevice(base) {
 		return demes.Problem(demes.CodeRefused, "You were not in this chat", "Ask a member for an invite link.")
 	}
-	var inviter *demes.AccountID
-	if j.link != nil {
-		account := demes.AccountID(wire.HashOf(j.link.GetAccount()))
-		inviter = &account
-	}
-	return j.joins.cfg.Chats.Enter(ctx, j.chat, from, base, inviter, j.keys, j.otherKeys()...)
+	return j.joins.cfg.Chats.Enter(ctx, j.chat, from, base, j.inviterIn(base), j.keys, j.otherKeys()...)
 }
 
 // recordAttempt records the result of the latest join request to an address, for display in the UI.

@@ -139,7 +139,8 @@ func openInvites(c *chat.Chat, self demes.DeviceID, now demes.Now) (out []wire.O
 	standsIn := !c.Facts().Gone() && !c.Roster().IsSecluded() && isEligible
 	for key, i := range state.Invites {
 		isUsable := i.UsesLeft > 0 && i.NotAfter > now.Wall
-		if (i.Author == self || standsIn) && isUsable {
+		isOnlyByMail := i.Lasting && len(c.Mailbox().Boxes().Relays()) > 0 // its link has no addresses
+		if (i.Author == self || standsIn) && isUsable && !isOnlyByMail {
 			out = append(out, wire.OpenInvite{Key: key, Maker: i.Author, Server: c.Servers().ActiveServer(), NotAfter: i.NotAfter})
 		}
 	}

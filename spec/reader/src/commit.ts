@@ -24,7 +24,7 @@ function notTooSoon(chat: Chat, last: Instant | undefined, wait: bigint, byEntri
 function takeOut(s: State, member: Member, revoked: boolean, successor: Hex) {
   const { device, last_seq, last_hash, name } = member
   s.members = without(s.members, device)
-  s.invites = s.invites.filter((i) => i.author !== device && (i.guest !== member.cert.account || devicesOf(s, i.guest).length > 0))
+  s.invites = s.invites.filter((i) => (i.lasting || i.author !== device) && (i.guest !== member.cert.account || devicesOf(s, i.guest).length > 0))
   s.gone.push({ device, last_seq, last_hash, name, index: s.index, revoked, keeper: false })
   if (revoked && s.founder === device) s.founder = successor
 }
@@ -49,7 +49,7 @@ function add(chat: Chat, author: Member, request: GoodRequest) {
   if (request.replaces !== "") need(replaced, "it replaces no device of its account")
   else need(s.members.length < (s.rules >= 3 ? 1024 : 256) && siblings.length < 8, "too many devices")
 
-  const invite = request.invite_key === "" ? undefined : useInvite(s, request)[0]
+  const invite = request.invite_key === "" ? undefined : useInvite(s, request)
   if (!invite) checkWithoutInvite(chat, author, request)
 
   const founderAccount = find(s.members, s.founder)?.cert.account

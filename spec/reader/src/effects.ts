@@ -31,14 +31,17 @@ function invite(s: State, author: Member, payload: Hex) {
   need(mayInvite(s, author), "only admins invite")
   need(size(rest.invite_key) === 32 && !s.invites.some((i) => i.invite_key === rest.invite_key), "a bad or known key")
   need(uses >= 1 && uses <= 1000, "uses out of range")
-  s.invites = s.invites.filter((i) => i.not_after_ms >= s.log_ms)
+  const lasting = s.rules >= 4 && rest.lasting
+  need(!lasting || author.role > MEMBER, "a mere member's lasting invite")
+  s.invites = s.invites.filter((i) => i.not_after_ms >= s.log_ms && !(lasting && i.lasting))
   need(s.invites.length < 256, "too many invites")
-  const made: InviteState = { ...rest, author: author.device, uses_left: uses, by_setting: false, guest: "", guest_name: "", shown_from: 0n, position: 0n }
+  const made: InviteState = { ...rest, author: author.device, uses_left: uses, by_setting: false, guest: "", guest_name: "", shown_from: 0n, position: 0n, lasting, approval: lasting && rest.approval, decisions: [] }
   s.invites.push(made)
   if (s.rules < 4) return
   made.history = false
-  made.by_setting = rest.by_setting || rest.history
-  if (id(rest.guest) === ZERO) return
+  made.by_setting = lasting ? rest.approval : rest.by_setting || rest.history
+  made.keeper &&= !lasting
+  if (lasting || id(rest.guest) === ZERO) return
   const authorsFrom = shownFrom(s, author.cert.account)
   made.guest = rest.guest
   if (validName(rest.guest_name)) made.guest_name = rest.guest_name
@@ -55,10 +58,19 @@ function history(s: State, author: Member, payload: Hex) {
   if (at >= (s.history?.chosen_at ?? 0n)) s.history = { on, chosen_at: at }
 }
 
+function approval(s: State, author: Member, payload: Hex) {
+  need(s.rules >= 4, "an unknown kind")
+  const { invite_key, request, admit } = decode("Approval", payload)
+  const target = s.invites.find((i) => i.invite_key === invite_key)
+  need(author.role > MEMBER && size(request) === 32, "no admin, or a bad request")
+  need(target?.approval && !target.decisions.some((d) => d.request === request), "no invite with approval, or decided already")
+  target.decisions = [...target.decisions.slice(-127), { invite_key: "", request, admit }]
+}
+
 function revoke(s: State, author: Member, payload: Hex) {
   const { invite_key } = decode("Revoke", payload)
   const target = s.invites.find((i) => i.invite_key === invite_key)
-  need(target && (author.role > MEMBER || target.author === author.device), "no invite that the author may revoke")
+  need(target && (author.role > MEMBER || (target.author === author.device && !target.lasting)), "no invite that the author may revoke")
   s.invites = s.invites.filter((i) => i !== target)
 }
 
@@ -70,7 +82,8 @@ function keeper(s: State, author: Member, payload: Hex) {
     const { device } = cert
     need(request.keeper && s.keepers.length < 8, "no keeper's request, or too many keepers")
     need(!find(s.members, device) && !find(s.keepers, device) && find(s.gone, device)?.keeper !== false, "a member, a keeper or a former member")
-    const [, inviter] = useInvite(s, request)
+    const inviter = find(s.members, useInvite(s, request).author)
+    need(inviter, "the invite's author is no member")
     s.gone = without(s.gone, device)
     s.keepers.push({ device, cert, name, addresses, since_index: s.index, by: inviter.cert.account })
     return
@@ -111,6 +124,7 @@ export async function takeEffect(chat: Chat, author: Member, event: CheckedEvent
     case Kind.revoke: return revoke(s, author, event.payload)
     case Kind.keeper: return keeper(s, author, event.payload)
     case Kind.history: return history(s, author, event.payload)
+    case Kind.approval: return approval(s, author, event.payload)
     case Kind.commit: return commit(chat, author, event)
     default: throw new Broken("an unknown kind")
   }

@@ -41,7 +41,9 @@ export interface Gone { device: Hex; last_seq: bigint; last_hash: Hex; name: str
 export interface InviteState {
   invite_key: Hex; author: Hex; uses_left: number; not_after_ms: bigint; history: boolean; keeper: boolean
   by_setting: boolean; guest: Hex; guest_name: string; shown_from: bigint; position: bigint
+  lasting: boolean; approval: boolean; decisions: Approval[]
 }
+export interface Approval { invite_key: Hex; request: Hex; admit: boolean }
 export interface HistoryChoice { on: boolean; chosen_at: bigint }
 export interface State {
   chat: Hex; format: number; suite: number; title: string; founder: Hex; line: bigint; term: bigint; host: Hex
@@ -54,6 +56,7 @@ export interface Contact { device: Hex; addresses: string[]; name: string; packe
 export interface Link { chat: Hex; account: Hex; secret: Hex; contacts: Contact[]; not_after_ms: bigint; suite: number; server_tag: string }
 
 export interface Messages {
+  Approval: Approval
   Commit: Commit
   Credential: { cert?: DeviceCert; signature: Hex }
   DeviceCert: DeviceCert
@@ -64,7 +67,7 @@ export interface Messages {
   HandoverBody: { chat: Hex; to: Hex }
   HeadBody: { chat: Hex }
   HistoryChoice: HistoryChoice
-  Invite: { invite_key: Hex; uses: number; not_after_ms: bigint; history: boolean; keeper: boolean; by_setting: boolean; guest: Hex; guest_name: string; shown_from: bigint }
+  Invite: { invite_key: Hex; uses: number; not_after_ms: bigint; history: boolean; keeper: boolean; by_setting: boolean; guest: Hex; guest_name: string; shown_from: bigint; lasting: boolean; approval: boolean }
   JoinBody: JoinBody
   JoinRequest: JoinRequest
   KeeperChange: KeeperChange

@@ -4,7 +4,7 @@ import { bigEndian, decode, encode, fieldsOf, id, KiB, need, size, ZERO } from "
 import type { DeviceCert, Event, EventBody, Hex, JoinBody, JoinRequest } from "./messages.js"
 
 export const Kind = {
-  found: 1, start: 2, commit: 3, leave: 4, invite: 5, revoke: 6, role: 7, profile: 8, settings: 9, keeper: 10, history: 11,
+  found: 1, start: 2, commit: 3, leave: 4, invite: 5, revoke: 6, role: 7, profile: 8, settings: 9, keeper: 10, history: 11, approval: 12,
   message: 16, amend: 17,
 } as const
 

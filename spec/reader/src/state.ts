@@ -15,17 +15,21 @@ export const without = <T extends { device: Hex }>(list: T[], device: Hex) => li
 export const devicesOf = (s: State, account: Hex) => s.members.filter((m) => m.cert.account === account)
 export const mayInvite = (s: State, author: Member) => author.role > MEMBER || !s.settings.admins_invite
 
-/** Takes one use off the invite of a request, and returns the invite and its author. */
-export function useInvite(s: State, request: GoodRequest): [InviteState, Member] {
+/** Takes one use off the invite of a request, and returns the invite. */
+export function useInvite(s: State, request: GoodRequest): InviteState {
   const invite = s.invites.find((i) => i.invite_key === request.invite_key)
   const author = invite && find(s.members, invite.author)
-  need(invite && author, "no such invite")
+  need(invite && (author || invite.lasting), "no such invite")
   need(invite.not_after_ms >= s.log_ms && request.not_after_ms >= s.log_ms, "the invite or the request has expired")
   need(request.keeper || !invite.keeper, "an invite for keepers")
   need(invite.guest === "" || invite.guest === request.cert.account, "an invite for somebody else")
-  need(s.rules < 4 || mayInvite(s, author), "its author may no longer invite")
+  need(s.rules < 4 || invite.lasting || (author && mayInvite(s, author)), "its author may no longer invite")
+  need(!request.keeper || !invite.lasting, "a keeper by the lasting link")
+  const decision = invite.decisions.find((d) => d.request === request.key_package_hash)
+  need(!invite.approval || decision?.admit || devicesOf(s, request.cert.account).length > 0, "no admin has approved the guest")
+  if (decision) decision.admit = false
   if (--invite.uses_left === 0) s.invites = s.invites.filter((i) => i !== invite)
-  return [invite, author]
+  return invite
 }
 
 /** The lowest `shown_from` of an account's devices, or this entry's index. */

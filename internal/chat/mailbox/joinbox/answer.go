@@ -36,6 +36,9 @@ func (b *Boxes) answer(one *Guest) (isDone bool) {
 	if !b.retainIfServed(one, join) || b.hasFinalResponse(one, responders) {
 		return true
 	}
+	if b.namesNoMember(one, believes) {
+		return b.adviseNewLink(one, believes)
+	}
 	reply := b.decide(d, ask, join)
 	if reply.GetState() == wire.JoinAnswer_REFUSED && b.owner.MayBeBehind() {
 		return false // a guest who is refused gives up, although it may be a member
@@ -47,7 +50,7 @@ func (b *Boxes) answer(one *Guest) (isDone bool) {
 	}
 	isBelieved := slices.Contains(believes, self) || len(believes) == 0 && join.OwnInvite
 	// The devices that a guest believes may be lost: a chat that has continued without one retains it as a member.
-	isOrphaned := !ask.GetReturns() && len(believes) > 0 && !slices.ContainsFunc(believes, b.peers.IsConnected)
+	isOrphaned := len(one.Letter.GetBelievesAccounts()) == 0 && !ask.GetReturns() && len(believes) > 0 && !slices.ContainsFunc(believes, b.peers.IsConnected)
 	switch {
 	case !isBelieved && isFinal(ask, reply) && isOrphaned:
 		return b.adviseNewLink(one, believes)
@@ -141,15 +144,14 @@ func (b *Boxes) recordRelays(guest demes.DeviceID, relays demes.Hash) {
 
 // decide returns the chat's reply to a valid request.
 func (b *Boxes) decide(d demes.DeviceID, ask *wire.JoinAsk, join MailedJoin) *wire.JoinAnswer {
-	refusal := &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
 	if join.Late || join.Former && join.Spent {
-		return refusal
+		return b.refusal(join)
 	}
 	reply := b.owner.HandleJoin(d, ask)
 	switch {
 	case reply.GetState() != wire.JoinAnswer_WAITING:
 	case join.Spent:
-		return refusal
+		return b.refusal(join)
 	default:
 		b.Accept(d, join)
 	}

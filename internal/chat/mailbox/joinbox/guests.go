@@ -103,6 +103,9 @@ func (b *Boxes) submit(one *Guest) {
 	d, isMember := one.Device, b.facts.State().IsMember(one.Device)
 	// A device that may be an old copy decides nothing. It still welcomes a member, who may have to confirm it.
 	mayDecide := b.facts.Checked() || isMember
+	if isWithdrawal(one.Letter) {
+		b.membership.JoinServer().Withdraw(d)
+	}
 	switch {
 	case !mayDecide || !b.answer(one):
 		one.retryAt = b.now() + resubmitBackoff.Delay(one.attempts)

@@ -92,6 +92,7 @@ type invite struct {
 	Index    uint64 // of this device's head when it was made, or of its entry; 0: unknown
 	Foreign  bool   `json:",omitempty"` // another device has made it
 	Settled  bool   `json:",omitempty"`
+	Lasting  bool   `json:",omitempty"`
 }
 
 // invitesVersion changes whenever the chat may have a new invite.
@@ -126,7 +127,7 @@ func (b *Boxes) Update(lastOwn uint64) {
 	b.invitesAt = version
 	state := b.facts.State()
 	for _, open := range b.membership.Invites() {
-		one := invite{Key: open.Key[:], NotAfter: open.NotAfter, Foreign: open.Author != b.facts.Self(), Settled: state.Invites[open.Key] != nil}
+		one := invite{Key: open.Key[:], NotAfter: open.NotAfter, Foreign: open.Author != b.facts.Self(), Settled: state.Invites[open.Key] != nil, Lasting: open.Lasting}
 		if !one.Foreign {
 			one.Index = state.Head.Index
 		}
@@ -136,7 +137,7 @@ func (b *Boxes) Update(lastOwn uint64) {
 	}
 	for key, open := range b.membership.PendingInvites() {
 		if !open.Keeper {
-			b.watchInvite(invite{Key: key[:], NotAfter: open.NotAfter, Index: state.Head.Index, Foreign: open.Author != b.facts.Self()})
+			b.watchInvite(invite{Key: key[:], NotAfter: open.NotAfter, Index: state.Head.Index, Foreign: open.Author != b.facts.Self(), Lasting: open.Lasting})
 		}
 	}
 	b.evictInvites()
@@ -165,7 +166,7 @@ func (b *Boxes) Settled(entry journal.Entry) {
 		return
 	}
 	if wire.Unmarshal(e.Payload, made) == nil && !made.GetKeeper() {
-		b.watchInvite(invite{Key: made.GetInviteKey(), NotAfter: made.GetNotAfterMs(), Index: entry.Index, Foreign: e.ID.Device != b.facts.Self(), Settled: true})
+		b.watchInvite(invite{Key: made.GetInviteKey(), NotAfter: made.GetNotAfterMs(), Index: entry.Index, Foreign: e.ID.Device != b.facts.Self(), Settled: true, Lasting: made.GetLasting()})
 		b.evictInvites()
 	}
 }
@@ -180,7 +181,8 @@ func (b *Boxes) watchInvite(one invite) {
 		return
 	}
 	isCrowdedOut := b.countLater(one) >= maxInvites
-	isLeftToOthers := one.Foreign && !b.ReadsAll()
+	decidesOnGuests := one.Lasting && b.roster.HasAdminRights(b.facts.Self(), 0)
+	isLeftToOthers := one.Foreign && !b.ReadsAll() && !decidesOnGuests
 	if b.isTooOld(one) || isCrowdedOut || isLeftToOthers {
 		return
 	}
@@ -205,10 +207,10 @@ func (b *Boxes) evictInvites() {
 }
 
 // countLater returns how many watched invites expire after the given one. Own and foreign invites count separately,
-// so that other members cannot crowd out this device's.
+// so that other members cannot crowd out this device's. So do lasting links, which would crowd out all others.
 func (b *Boxes) countLater(than invite) (n int) {
 	for _, i := range b.stored.Invites {
-		if i.Foreign == than.Foreign && compareInvites(i, than) > 0 {
+		if i.Foreign == than.Foreign && i.Lasting == than.Lasting && compareInvites(i, than) > 0 {
 			n++
 		}
 	}
@@ -250,6 +252,7 @@ type MailedJoin struct {
 	Former    bool // its device left or was removed after the invite was made
 
 	invite *invite
+	body   *wire.JoinBody
 }
 
 // CheckJoin validates a join request that was read from the box with the given secret. It returns false if the
@@ -274,9 +277,9 @@ func (b *Boxes) CheckJoin(from demes.DeviceID, box demes.Hash, ask *wire.JoinAsk
 	spent := used.Settled && b.membership.JoinServer().IsSpent(key, from)
 	state := b.facts.State()
 	isFormer := !state.IsMember(from) && state.Gone[from].Index > used.Index
-	join := MailedJoin{OwnInvite: !used.Foreign, Spent: spent, Late: b.isLate(from, used), Former: isFormer, invite: used}
+	join := MailedJoin{OwnInvite: !used.Foreign, Spent: spent, Late: b.isLate(from, used), Former: isFormer, invite: used, body: body}
 	if isFormer { // the request may be a replay, which must not bring it back
-		return join, spent || b.membership.JoinServer().BeganAfterLeaving(from, body, ask.GetBeganMs())
+		return join, spent || b.membership.UsesApproval(body) || b.membership.JoinServer().BeganAfterLeaving(from, body, ask.GetBeganMs())
 	}
 	return join, b.awaitsAnswer(from, used.Index)
 }
