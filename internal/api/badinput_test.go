@@ -187,7 +187,7 @@ func TestValuesOutOfRange(t *testing.T) {
 		{method: "PATCH", path: in, body: `{"settings":{"disappear_after_s":31536001}}`}, {method: "PATCH", path: in, body: `{"settings":{"admins_invite":1}}`},
 		{method: "PATCH", path: in, body: `{"settings":{"copies":1}}`}, {method: "PATCH", path: in, body: `{"settings":{"copies":257}}`},
 		{method: "PATCH", path: in, body: `{"settings":{"other":1}}`}, {method: "PATCH", path: "storage", body: `{"limit":-1}`}, {method: "PATCH", path: "storage", body: `{}`},
-		{method: "PUT", path: in + "/members/" + device + "/role", body: `{"role":"founder"}`}, {method: "PUT", path: in + "/members/" + device + "/role", body: `{}`},
+		{method: "PUT", path: in + "/members/" + device + "/role", body: `{"role":"king"}`}, {method: "PUT", path: in + "/members/" + device + "/role", body: `{}`},
 		{method: "PUT", path: reactions + "x", body: `{}`}, {method: "PUT", path: reactions + "<b>", body: `{}`}, {method: "PUT", path: reactions + "<script>", body: `{}`},
 		{method: "PUT", path: reactions + "1", body: `{}`}, {method: "PUT", path: reactions + " ", body: `{}`}, {method: "PUT", path: reactions + "\u202e", body: `{}`},
 		{method: "DELETE", path: reactions + "\xff\xfe", body: `{}`}, {method: "PUT", path: reactions + strings.Repeat("👍", 60), body: `{}`},

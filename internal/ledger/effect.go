@@ -144,32 +144,6 @@ func (s *State) applyProfile(author *Member, payload []byte) (void string) {
 	return ""
 }
 
-// applyRole assigns the role in payload to all devices of an account. It returns the reason if that is refused, or
-// "". Only the chat's founder may assign roles.
-func (s *State) applyRole(author *Member, payload []byte) (void string) {
-	role := &wire.Role{}
-	account, ok := [32]byte{}, false
-	if wire.Unmarshal(payload, role) == nil {
-		account, ok = wire.Bytes32(role.GetAccount())
-	}
-	if !ok || role.GetRole() > roleNumbers[demes.RoleAdmin] {
-		return VoidMalformed
-	}
-	if author.Role != demes.RoleFounder || author.Account == demes.AccountID(account) {
-		return VoidRight
-	}
-	known := false
-	for _, m := range s.Members {
-		if m.Account == demes.AccountID(account) {
-			known, m.Role = true, roleOf(role.GetRole())
-		}
-	}
-	if !known {
-		return VoidMalformed
-	}
-	return ""
-}
-
 // applySettings replaces the chat's settings with those in payload. It returns the reason if that is refused, or
 // "". Only the chat's founder and admins may change them.
 func (s *State) applySettings(author *Member, payload []byte) (void string) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/admission"
 )
 
 func (p *party) moves() (outgoing, incoming *demes.MoveView) {
@@ -267,6 +268,32 @@ func TestAMoveNamesTheDisappearingMessagesOfALeftChat(t *testing.T) {
 		}
 		if texts := next.texts(kept); !slices.Contains(texts, "for today") {
 			t.Errorf("the other chat has moved as %q, without its disappearing message", texts)
+		}
+	})
+}
+
+func TestTheLastingLinkSurvivesAMove(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.files = true
+		old, ben := w.add("ana"), w.add("ben")
+		group := w.chatOf(old, ben, w.add("cy"))
+		time.Sleep(time.Minute)
+		poster, err := old.InviteLasting(t.Context(), group, admission.LastingOptions{Approval: new(false)})
+		old.ok(err)
+		next := w.enrolBy(old.BeginMove, old, "a new laptop")
+		time.Sleep(time.Minute)
+		old.awaitReadyMove()
+		old.ok(old.FinishMove())
+		w.until("the move is done", func() bool { return old.move().Done })
+		time.Sleep(time.Minute)
+		shown, err := next.LastingLink(t.Context(), group)
+		next.ok(err)
+		if next.InviteID(shown.Link) != next.InviteID(poster.Link) {
+			t.Fatal("the new device shows another link")
+		}
+		if v := w.add("di").join(shown.Link, ""); v.State != demes.JoinJoined {
+			t.Errorf("the guest's join is %+v", v)
 		}
 	})
 }

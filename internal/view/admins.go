@@ -11,8 +11,7 @@ import (
 // second. A new chat has other questions.
 const adminQuestionDelay = 24 * time.Hour
 
-// suggestsAdmin reports whether to ask the user to name a second admin. Only the founder can, and a lost founder is
-// never replaced.
+// suggestsAdmin reports whether to ask the user to name a second admin. A lost founder is never replaced.
 func (f *Feed) suggestsAdmin(c *chat.Chat) bool {
 	members := c.Facts().State().Members
 	me := members[c.Facts().Self()]

@@ -66,7 +66,7 @@ func (f *Feed) setClaim(claim anew.Claim) {
 // addSuccessor records the chat's own claim, and sets the chat that replaces it.
 func (f *Feed) addSuccessor(c *chat.Chat, v *demes.ChatView) {
 	if !f.Hidden() {
-		claim := anew.ClaimOf(*v)
+		claim := anew.ClaimOf(*v, c.Facts().Creator)
 		f.setClaim(claim)
 		if err := f.prefs.inherit(claim); err != nil {
 			f.cfg.Log.Warn("the preferences of a replaced chat are not copied", "err", err)

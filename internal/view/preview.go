@@ -37,7 +37,7 @@ func (m Messages) Preview(c *chat.Chat) (demes.PreviewView, error) {
 	if !p.At.IsZero() {
 		return p, nil
 	}
-	founded, _, err := m.store.Event(m.chat, demes.EventID{Device: c.Facts().State().Founder, Seq: 1})
+	founded, _, err := m.store.Event(m.chat, demes.EventID{Device: c.Facts().Creator().Device, Seq: 1})
 	p.At = time.UnixMilli(founded.LogMs).UTC()
 	for _, change := range c.Changes().Shown(0) {
 		p.At = change.At

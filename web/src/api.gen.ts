@@ -4727,8 +4727,11 @@ export interface components {
             words?: string;
         };
         RoleInputBody: {
-            /** @enum {string} */
-            role: "admin" | "member";
+            /**
+             * @description An admin can make a member an admin. The founder can give any role, and becomes an admin by giving their own.
+             * @enum {string}
+             */
+            role: "admin" | "member" | "founder";
         };
         RulesInput: {
             /** @description Only the founder and admins can invite people. */
@@ -8188,7 +8191,12 @@ export interface operations {
     };
     "remove-member": {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Also delete for everyone that person's messages which this device has. */
+                delete_messages?: boolean;
+                /** @description Do the same in the other groups from which this user may remove them. */
+                everywhere?: boolean;
+            };
             header?: never;
             path: {
                 /** @description The chat's id. */

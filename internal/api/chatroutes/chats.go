@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/admission"
+	"github.com/demes-chat/demes/internal/node/ops"
 )
 
 // Register adds all operations on chats.
@@ -388,12 +389,18 @@ func continueChat(ctx context.Context, n *node.Node, in *continueInput) (*route.
 	return route.Answered(continueOutput{Chat: in.ChatID().String()}, n.ContinueChat(ctx, in.ChatID(), without))
 }
 
-func removeMember(ctx context.Context, n *node.Node, in *MemberPath) (*route.Empty, error) {
-	chat, device, err := memberOf(*in)
+type removeMemberInput struct {
+	MemberPath
+	DeleteMessages bool `query:"delete_messages" doc:"Also delete for everyone that person's messages which this device has."`
+	Everywhere     bool `query:"everywhere" doc:"Do the same in the other groups from which this user may remove them."`
+}
+
+func removeMember(ctx context.Context, n *node.Node, in *removeMemberInput) (*route.Empty, error) {
+	chat, device, err := memberOf(in.MemberPath)
 	if err != nil {
 		return nil, err
 	}
-	return route.Done(n.RemoveMember(ctx, chat, device))
+	return route.Done(n.Expel(ctx, chat, device, ops.ExpelOptions{DeleteMessages: in.DeleteMessages, Everywhere: in.Everywhere}))
 }
 
 func registerChanges(r *route.Registry) {

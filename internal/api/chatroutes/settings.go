@@ -76,7 +76,7 @@ func changeChat(ctx context.Context, n *node.Node, in *changeInput) (*route.Empt
 type roleInput struct {
 	SafetyPath
 	Body struct {
-		Role string `json:"role" enum:"admin,member"`
+		Role string `json:"role" enum:"admin,member,founder" doc:"An admin can make a member an admin. The founder can give any role, and becomes an admin by giving their own."`
 	}
 }
 

@@ -72,10 +72,30 @@ func (m *Membership) Settled(e *demes.Event, voidReason string, removals []*wire
 		m.commitSettled(e, voidReason, removals)
 	case e.Kind == demes.KindInvite && voidReason == "":
 		m.inviteSettled(e)
+	case e.Kind == demes.KindRole && voidReason == "":
+		m.dropOvertakenRemovals(e)
 	case e.Kind == demes.KindRevoke:
 		if key, removal, counts := m.parseRevoke(e); voidReason == "" || counts {
 			m.cancel(key, removal)
 		}
+	}
+}
+
+// dropOvertakenRemovals forgets the unsettled removals of admins whose remover no longer outranks them, after an admin's
+// role event or a hand-over. No commit could complete them, and this device would encrypt nothing for those admins.
+func (m *Membership) dropOvertakenRemovals(e *demes.Event) {
+	members := m.facts.State().Members
+	if members[e.ID.Device].Role == demes.RoleFounder { // the founder completes such a removal
+		return
+	}
+	isOvertaken := func(r *wire.Removal) bool {
+		by, target := members[wire.Device(r.GetBy())], members[wire.Device(r.GetDevice())]
+		isOpen := r.GetPerson() && r.GetIndex() == 0 && by != nil && target != nil && !target.Leaving
+		return isOpen && target.Role != demes.RoleMember && !outranks(by, target)
+	}
+	if all := m.roster.Excluded().GetRemovals(); slices.ContainsFunc(all, isOvertaken) {
+		m.roster.SetRemovals(slices.DeleteFunc(all, isOvertaken))
+		m.saveExclusions()
 	}
 }
 

@@ -59,23 +59,6 @@ func (o *Outbox) SubmitAmend(a *wire.Amend) error {
 	return nil
 }
 
-// SetRole gives all devices of an account a role. Only the founder can do this.
-func (o *Outbox) SetRole(account demes.AccountID, role demes.Role) error {
-	me := o.facts.State().Members[o.facts.Self()]
-	switch {
-	case role != demes.RoleAdmin && role != demes.RoleMember:
-		return demes.Problem(demes.CodeBadInput, "There is no such role", `Choose "admin" or "member".`)
-	case me == nil || me.Role != demes.RoleFounder:
-		return feature.NeedsRole(demes.RoleFounder, demes.ProblemOf(demes.CodeNotAllowed, "Only the founder can change roles", demes.Wordsf("Ask %s.", o.roster.Name(o.facts.State().Founder))))
-	case account == me.Account:
-		return demes.Problem(demes.CodeBadInput, "The founder's own role cannot change", "Choose another member.")
-	case o.facts.State().DevicesOf(account) == 0:
-		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
-	}
-	_, err := o.Submit(demes.KindRole, wire.Marshal(&wire.Role{Account: account[:], Role: ledger.RoleNumber(role)}), "")
-	return err
-}
-
 // NextSettings returns the chat's settings as they will be once all pending and queued changes are committed. Base
 // any new change on this result: a settings event overwrites every setting, so starting from the committed values
 // would undo the uncommitted changes.

@@ -73,7 +73,8 @@ func Missing(changes, others []Change) (missing []Change) {
 func Uncontested(changes, others []Change) []Change {
 	takesRights := func(from Party) bool {
 		return !from.Device.IsZero() && slices.ContainsFunc(others, func(c Change) bool {
-			isDemotion := c.Kind == demes.ChangeRole && c.Role == demes.RoleMember
+			hasHandedOver := c.Of.Account == c.By.Account
+			isDemotion := c.Kind == demes.ChangeRole && (c.Role == demes.RoleMember || hasHandedOver)
 			return c.Of.Account == from.Account && (isDemotion || c.Kind == demes.ChangeRemoved)
 		})
 	}

@@ -242,11 +242,11 @@ func decideCommand(p *task.Program, admit bool, use, short, long string) *cobra.
 func Role(p *task.Program) *cobra.Command {
 	var onlyMe bool
 	command := p.ChatCommand(&cobra.Command{
-		Use:   "role NAME admin|member",
+		Use:   "role NAME admin|member|founder",
 		Short: "Make a member an admin, or an admin a member",
-		Long: `Make a member an admin, or an admin a member. Only the founder can do that.
-Admins change the title and the settings, delete anyone's messages and remove
-members.
+		Long: `Make a member an admin, or an admin a member. Admins change the title and the
+settings, delete anyone's messages, remove members and name admins. Only the
+founder takes that role away. A founder who names another becomes an admin.
 
 A group whose only admin is gone cannot get another, so demes status asks you to
 name a second. To decline: demes member role --only-me`,
@@ -257,8 +257,8 @@ name a second. To decline: demes member role --only-me`,
 			if onlyMe {
 				return nil
 			}
-			if len(args) == 2 && args[1] != string(demes.RoleAdmin) && args[1] != string(demes.RoleMember) {
-				return console.Usagef("a role is admin or member, not %q; see: %s --help", console.Plain(args[1]), cmd.CommandPath())
+			if len(args) == 2 && !slices.Contains([]demes.Role{demes.RoleAdmin, demes.RoleMember, demes.RoleFounder}, demes.Role(args[1])) {
+				return console.Usagef("a role is admin, member or founder, not %q; see: %s --help", console.Plain(args[1]), cmd.CommandPath())
 			}
 			return cmdline.Needs("a name", "a role")(cmd, args)
 		},
@@ -283,18 +283,22 @@ name a second. To decline: demes member role --only-me`,
 
 // Remove makes "demes member remove".
 func Remove(p *task.Program) *cobra.Command {
+	var deleteMessages, everywhere bool
 	command := &cobra.Command{
 		Use:   "remove NAME",
 		Short: "Remove a member from a chat, and cancel its invite links",
 		Long: `Remove a member with all their devices. They keep the messages they have. All
-open invite links of the chat are cancelled, because they may know them. Others
-who were added by name still arrive. Removing such a person cancels their invitation.
+open invite links of the chat are cancelled, because they may know them, except a
+lasting link with approval. Others who were added by name still arrive. Removing
+such a person cancels their invitation.
 
 The founder can remove everybody, and admins can remove members. On a terminal
 you are asked first.`,
 		Args: cmdline.Needs("a name"),
 	}
 	p.AddYesFlag(command)
+	command.Flags().BoolVar(&deleteMessages, "delete-messages", false, "also delete their messages for everyone")
+	command.Flags().BoolVar(&everywhere, "everywhere", false, "do the same in the other groups that you administer")
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
 		who, err := choose.PersonOrKeeper(withInvited(t.Chat), t.Args[0])
 		switch {
@@ -308,10 +312,11 @@ you are asked first.`,
 		if sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove %s, and cancel all open invite links?", console.Plain(who.Name))); err != nil || !sure {
 			return err
 		}
-		if err := t.Node.Call(ctx, "DELETE", t.InChat("members", who.Device), nil, nil); err != nil {
+		options := fmt.Sprintf("?delete_messages=%t&everywhere=%t", deleteMessages, everywhere)
+		if err := t.Node.Call(ctx, "DELETE", t.InChat("members", who.Device)+options, nil, nil); err != nil {
 			return err
 		}
-		t.PrintResult(who, "%s is being removed. All open invite links are cancelled. For a new one, use demes invite.\n", console.Plain(who.Name))
+		t.PrintResult(who, "%s is being removed. All open invite links are cancelled, unless admins approve their guests. For a new one, use demes invite.\n", console.Plain(who.Name))
 		guests := choose.Only(t.Chat.Joining, func(p demes.PersonView) bool { return !wording.IsMember(t.Chat, p) })
 		if len(guests) > 0 && !t.JSON {
 			t.Warn("Let in before this, and still joining: "+console.Plain(demes.NamesTitle(guests)), "You can remove them once they are listed as members.")

@@ -14,8 +14,15 @@ function profile(author: Member, payload: Hex) {
 function role(s: State, author: Member, payload: Hex) {
   const change = decode("Role", payload)
   const devices = devicesOf(s, change.account)
-  need(author.role === FOUNDER && change.role <= ADMIN, "no founder, or no such role")
-  need(devices.length > 0 && change.account !== author.cert.account, "not another member's account")
+  const [first] = devices.toSorted((a, b) => Number(a.since_index - b.since_index) || (a.device < b.device ? -1 : 1))
+  need(first && change.account !== author.cert.account, "not another member's account")
+  const namesAdmin = s.rules >= 4 && author.role === ADMIN && change.role === ADMIN && first.role === MEMBER
+  need((author.role === FOUNDER || namesAdmin) && change.role <= (s.rules >= 4 ? FOUNDER : ADMIN), "no right, or no such role")
+  if (change.role === FOUNDER) {
+    need(first.role === ADMIN && devices.some((m) => !m.leaving), "the new founder is no admin")
+    s.founder = first.device
+    for (const m of devicesOf(s, author.cert.account)) m.role = ADMIN
+  }
   for (const m of devices) m.role = change.role
 }
 

@@ -121,6 +121,8 @@ export class Api {
     (await this.#send(blocked ? 'put' : 'delete', '/blocked/{account}', { path: { account } })).blocked
   deleteChat = (chat: string, discard?: true) => this.#send('delete', '/chats/{chat}', { path: { chat }, query: { discard }, timeoutMs: SLOW_TIMEOUT_MS })
   invite = (chat: string) => this.#send('post', '/chats/{chat}/invites', { path: { chat }, body: {} })
+  lastingLink = (chat: string) => this.#send('get', '/chats/{chat}/link', { path: { chat } })
+  inviteLasting = (chat: string, approval: boolean, reset: boolean) => this.#send('post', '/chats/{chat}/invites', { path: { chat }, body: { lasting: true, approval, reset } })
   /** Returns an open link again, with today's members. */
   inviteAgain = (chat: string, link: string) => this.#send('put', '/chats/{chat}/invites', { path: { chat }, body: { link } })
   mailbox = (chat: string) => this.#send('get', '/chats/{chat}/mailbox', { path: { chat } })
@@ -284,15 +286,15 @@ export class Api {
   push = () => this.#send('get', '/push')
   subscribe = (browser: string, body: NewSubscription) => this.#send('put', '/push/{id}', { path: { id: browser }, body })
   unsubscribe = (browser: string) => this.#send('delete', '/push/{id}', { path: { id: browser } })
-  setRole = (chat: string, account: string, role: 'admin' | 'member') =>
+  setRole = (chat: string, account: string, role: 'admin' | 'member' | 'founder') =>
     this.#send('put', '/chats/{chat}/members/{account}/role', { path: { chat, account }, body: { role } })
 
   changes = (chat: string) => this.#send('get', '/chats/{chat}/changes', { path: { chat } })
   invites = (chat: string) => this.#send('get', '/chats/{chat}/invites', { path: { chat } })
   cancelInvite = (chat: string, id: string) => this.#send('delete', '/chats/{chat}/invites/{id}', { path: { chat, id } })
 
-  removeMember = (chat: string, device: string) =>
-    this.#send('delete', '/chats/{chat}/members/{device}', { path: { chat, device } })
+  removeMember = (chat: string, device: string, query: { delete_messages?: boolean; everywhere?: boolean } = {}) =>
+    this.#send('delete', '/chats/{chat}/members/{device}', { path: { chat, device }, query })
 
   messages = async (chat: string, range: PageRange): Promise<MessagePage> => {
     const { limit, since, after, before } = range

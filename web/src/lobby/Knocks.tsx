@@ -16,7 +16,8 @@ function OneKnock({ chat, knock }: { chat: string; knock: Knock }) {
       <div className="knock-words">
         <span>{tRich('{name} wants to join', { name: <Name>{name}</Name> })}</span>
         <span className="hint">
-          {t('from {address}', { address: knock.address })}
+          {knock.by_link === true ? t('by the lasting link') : t('from {address}', { address: knock.address })}
+          {knock.was_removed === true && <> · <strong>{t('was removed from this chat before')}</strong></>}
           {knock.code !== '' && <> · {tRich('code {code}', { code: <strong className="code-small">{knock.code.slice(0, 3)} {knock.code.slice(3)}</strong> })}</>}
         </span>
       </div>
@@ -36,7 +37,7 @@ export function Knocks({ chat }: { chat: Chat }) {
       {knocks.length > 0 && (
         <section className="card knocks" aria-label={t('Requests to join')}>
           <ul>{knocks.map((knock) => <OneKnock key={knock.device} chat={chat.id} knock={knock} />)}</ul>
-          <p className="hint">{t('Only let people in who see the same code.')}</p>
+          {knocks.some(({ code }) => code !== '') && <p className="hint">{t('Only let people in who see the same code.')}</p>}
         </section>
       )}
     </div>

@@ -7,7 +7,7 @@ import { isPhoneChat } from '../state/host'
 import { useIsConnected, useKnowsPresence } from '../state/presence'
 import { isGroup, partnerOf } from '../state/partner'
 import { knownPeople, people, type Person } from '../state/people'
-import { canChangeRole, canRemove } from '../state/rights'
+import { canChangeRole, canHandOver, canRemove } from '../state/rights'
 import { formatDate } from '../text/time'
 import { Avatar } from '../ui/Avatar'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
@@ -18,6 +18,7 @@ import { t } from '../words/words'
 import { BlockDialog } from './BlockDialog'
 import { OwnPictureButtons } from './OwnPicture'
 import { devicePresence, presence, usesBrowser } from './presence'
+import { RemoveDialog } from './RemoveDialog'
 import { RoleTag } from './RoleTag'
 import { Safety } from './Safety'
 import { versionNote } from './versions'
@@ -99,22 +100,18 @@ interface CardProps {
 function Actions({ chat, me, who, onClose, member, name }: CardProps & { member: Member | undefined; name: string }) {
   const session = useSession()
   const { account } = who
-  const [asking, setAsking] = useState<'safety' | 'remove' | 'anew' | 'block' | null>(null)
+  const [asking, setAsking] = useState<'safety' | 'founder' | 'remove' | 'anew' | 'block' | null>(null)
   const known = useStore((state) => knownPeople(state.rooms).some((one) => one.account === account))
   const blocked = useStore((state) => Object.values(state.rooms).some((room) => room.chat.members.some((one) => one.account === account && one.blocked === true)))
   const group = isGroup(chat)
   const close = () => setAsking(null)
   const message = async () => (await session.createChat('', [account])) && onClose()
-  const remove = async () => {
-    const worked = member !== undefined && (await session.attempt(session.api.removeMember(chat.id, member.device)))
-    if (worked) onClose()
-    return worked
-  }
   return (
     <div className="row-buttons">
       {known && (partnerOf(chat)?.account !== account || chat.phase !== 'live') && <Action icon="message" onClick={() => void message()}>{t('Message {name}', { name })}</Action>}
       {member !== undefined && <Action icon="lock" onClick={() => setAsking('safety')}>{member.verified ? t('Show safety number') : t('Verify safety number')}</Action>}
       {group && member !== undefined && canChangeRole(chat, me, member) && <RoleAction chat={chat} member={member} name={name} />}
+      {group && member !== undefined && canHandOver(chat, me, member) && <Action icon="people" onClick={() => setAsking('founder')}>{t('Hand the group over to {name}', { name })}</Action>}
       {group && member !== undefined && canRemove(chat, me, member) && <Action icon="leave" danger onClick={() => setAsking('remove')}>{t('Remove from chat')}</Action>}
       {member !== undefined && canStartAnew(chat) && isUnremovable(chat, member) && (
         <Action icon="people" onClick={() => setAsking('anew')}>
@@ -130,13 +127,13 @@ function Actions({ chat, me, who, onClose, member, name }: CardProps & { member:
       {asking === 'safety' && <Safety chat={chat.id} account={account} name={name} onClose={close} />}
       <AnewDialog chat={chat} without={account} open={asking === 'anew'} onClose={close} />
       <BlockDialog person={who} open={asking === 'block'} onClose={close} />
+      {member !== undefined && <RemoveDialog chat={chat} member={member} name={name} open={asking === 'remove'} onRemoved={onClose} onClose={close} />}
       <ConfirmDialog
-        open={asking === 'remove'}
-        title={t('Remove {name}?', { name })}
-        description={t('They leave the chat on all their devices and can’t read new messages. They keep the messages they have. All open invite links are cancelled.')}
-        action={t('Remove')}
-        icon="leave"
-        onConfirm={remove}
+        open={asking === 'founder'}
+        title={t('Hand the group over to {name}', { name })}
+        description={t('They become the first admin, who can remove other admins. You stay an admin, and can’t undo this.')}
+        action={t('Hand over')}
+        onConfirm={() => session.attempt(session.api.setRole(chat.id, account, 'founder'))}
         onClose={close}
       />
     </div>

@@ -47,7 +47,7 @@ describe('the card of a person', () => {
     expect(removeMember).not.toHaveBeenCalled()
     fireEvent.click(screen.getByRole('button', { name: 'Remove' }))
     await waitFor(() => expect(screen.queryByRole('dialog')).toBeNull())
-    expect(removeMember).toHaveBeenCalledWith('c1', 'dev-bob')
+    expect(removeMember).toHaveBeenCalledWith('c1', 'dev-bob', {})
   })
 
   it('lists the devices', () => {

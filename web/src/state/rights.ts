@@ -59,9 +59,20 @@ export function canRemove(chat: Chat, me: string, member: Member): boolean {
   return canManage(chat, me) && outranks && !isSamePerson(chat, me, member.device)
 }
 
-/** Whether the user can make a member an admin, or undo that: only the founder can. */
+/** Whether the user can make a member an admin, as any admin can, or undo that, as only the founder can. */
 export function canChangeRole(chat: Chat, me: string, member: Member): boolean {
-  return chat.phase === 'live' && memberOf(chat, me)?.role === 'founder' && member.role !== 'founder'
+  const isFounder = memberOf(chat, me)?.role === 'founder'
+  return canManage(chat, me) && (isFounder ? member.role !== 'founder' : (member.pending_role ?? member.role) === 'member')
+}
+
+const WEEK_MS = 7 * 24 * 3_600_000
+
+const comes = (device: Member) => device.online || device.by_mail === true || Date.now() - Date.parse(device.last_seen ?? '') < WEEK_MS
+
+/** Whether the user can pass the founder's role on to a member. Only an admin who still comes is offered it. */
+export function canHandOver(chat: Chat, me: string, member: Member): boolean {
+  const isAround = chat.members.some((device) => device.account === member.account && comes(device))
+  return chat.phase === 'live' && memberOf(chat, me)?.role === 'founder' && (member.pending_role ?? member.role) === 'admin' && isAround
 }
 
 /** Returns the user's last message that can be edited, for Arrow-Up. */

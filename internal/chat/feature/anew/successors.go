@@ -1,28 +1,23 @@
 package anew
 
 import (
-	"slices"
-
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Claim is what a chat that the user has accepted says of its origin. The zero value says nothing.
 type Claim struct {
 	Old     string // the chat that it replaces
-	Founder string // an account
+	Founder string // the account that created the chat
 }
 
 // ClaimOf returns the claim of a chat. It is zero until the user has accepted the chat, and after the user has left it.
-func ClaimOf(v demes.ChatView) Claim {
+func ClaimOf(v demes.ChatView, creator func() wire.AccountDevice) Claim {
 	isAccepted := v.Phase == demes.PhaseLive && v.Request == nil && !v.Blocked
 	if v.Anew == nil || v.Anew.Chat == v.ID || !isAccepted {
 		return Claim{}
 	}
-	at := slices.IndexFunc(v.Members, func(m demes.MemberView) bool { return m.Role == demes.RoleFounder })
-	if at < 0 {
-		return Claim{}
-	}
-	return Claim{Old: v.Anew.Chat, Founder: v.Members[at].Account}
+	return Claim{Old: v.Anew.Chat, Founder: creator().Account.String()}
 }
 
 // Claims holds the claims of a user's chats, by the id of the new chat.

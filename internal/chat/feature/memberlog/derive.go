@@ -185,7 +185,8 @@ func (s step) roles() (out []demes.ChangeView) {
 	for _, d := range demes.SortedDevices(s.after.Devices) {
 		m := s.after.Devices[d]
 		was, known := s.before.Devices[d]
-		if !known || was.Role == m.Role {
+		hasHandedOver := was.Role == demes.RoleFounder // the new founder's line says that
+		if !known || was.Role == m.Role || hasHandedOver {
 			continue
 		}
 		if present := s.after.present(m.Account); len(present) == 0 || present[0] != d {

@@ -65,6 +65,10 @@ func (l *Snapshot) followEvent(entry *journal.Entry) {
 		if role.GetRole() == ledger.RoleNumber(demes.RoleAdmin) {
 			to = demes.RoleAdmin
 		}
+		if role.GetRole() == ledger.RoleNumber(demes.RoleFounder) {
+			to = demes.RoleFounder
+			l.giveRole(l.Devices[author].Account, demes.RoleAdmin)
+		}
 		l.giveRole(demes.AccountID(wire.HashOf(role.GetAccount())).String(), to)
 	case demes.KindSettings:
 		settings := payload(e.Payload, &wire.Settings{})
