@@ -279,7 +279,7 @@ func TestTheGateIsTriedWithEveryKind(t *testing.T) {
 			"hint", // counts only in very large chats, and is tried there
 		"BoardChange": "history", // only in stored logs, and repeated as an event of the kind history
 		// They change the state, which must be the same for all members; or they have a content.
-		"Kind": "found start commit leave invite revoke role profile settings keeper history message amend",
+		"Kind": "found start commit leave invite revoke role profile settings keeper history approval message amend",
 	} {
 		for field := range strings.FieldsSeq(fields) {
 			listed[message+"."+field] = true
