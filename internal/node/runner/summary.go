@@ -45,8 +45,8 @@ func (r *Runner) cacheMembers() {
 // replicationInfo returns what file replication needs from a chat: its unrevoked peers and the wanted number of copies.
 func replicationInfo(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
 	out := &replicate.Chat{Open: true, Peers: map[demes.DeviceID]replicate.Peer{}, Copies: c.Facts().State().Settings.FileCopies()}
-	if c.Facts().Gone() {
-		return out
+	if me := c.Facts().State().Members[self]; c.Facts().Gone() || me != nil && me.Leaving {
+		return out // a voter that has left may never hear of its replacement, nor who holds a file
 	}
 	for d, m := range c.Facts().State().Members {
 		if !c.Roster().IsRevoked(d) {
