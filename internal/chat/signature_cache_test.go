@@ -12,7 +12,7 @@ import (
 func TestTheSignaturesOfAJoinAreCheckedOnce(t *testing.T) {
 	const (
 		ofRequest = 3 // by the account, the device and the invite
-		ofCommit  = 6 // the commit, the key package, and the leaf and credential of both committer and joiner
+		ofCommit  = 4 // the commit, the key package, and the leaf and credential of the joiner
 		ofLeaf    = 3 // the leaf, its credential and its certificate
 	)
 	r := newRoom(t, 4)

@@ -309,10 +309,7 @@ func (co *Courier) replace(ctx context.Context, was *openBox, want mailbox.Box) 
 	if len(want.Secrets) == 0 {
 		return nil
 	}
-	var secrets []nostr.Secret
-	for _, s := range slices.Concat(want.Secrets, want.Personal) {
-		secrets = append(secrets, nostr.Secret(s))
-	}
+	secrets := secretsOf(want.Secrets, want.Annexes, want.Personal)
 	b := &openBox{Box: want, mail: co.ms.open(want.Relays, secrets, want.Cursor, want.Spares...)}
 	b.resume(was)
 	ctx, b.stop = context.WithCancel(ctx)
@@ -327,6 +324,13 @@ func (co *Courier) replace(ctx context.Context, was *openBox, want mailbox.Box) 
 		}
 	})
 	return b
+}
+
+func secretsOf(lists ...[]demes.Hash) (all []nostr.Secret) {
+	for _, s := range slices.Concat(lists...) {
+		all = append(all, nostr.Secret(s))
+	}
+	return all
 }
 
 // reportCutOff notifies the chat when all relays of its newest box have failed, and when one works again.

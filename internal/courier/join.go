@@ -53,13 +53,10 @@ func (ms *Mailboxes) whileAllowed(ctx context.Context, relays []string, timeout 
 	}
 }
 
-// openRoute opens the box of a route, and returns it with the secret to post with.
+// openRoute opens the box of a route and this device's annex, and returns it with the secret to post with.
 func (ms *Mailboxes) openRoute(route wire.MailRoute) (*nostr.Box, nostr.Secret) {
-	var secrets []nostr.Secret
-	for _, s := range route.Secrets(time.Now().UnixMilli()) {
-		secrets = append(secrets, nostr.Secret(s))
-	}
-	return ms.open(route.Relays, secrets, nil), secrets[0]
+	shared := route.Secrets(time.Now().UnixMilli())
+	return ms.open(route.Relays, secretsOf(shared, wire.AnnexSecrets(shared, ms.self())), nil), nostr.Secret(shared[0])
 }
 
 // awaitResponse reads a route's box until the joiner has a result, or ctx ends. It posts the request if the relays do

@@ -7,7 +7,7 @@
 //	choose.go   the user's operations on the mailbox of a chat
 //	courier.go  one chat's goroutine, which reads letters; post.go posts them, positions.go says how far it has read
 //	files.go    runs the planner of file letters, and posts them
-//	slips.go    posts the letters that go beside those
+//	slips.go    posts the letters that go beside those; annexes.go, what is for one reader
 //	budget.go   the daily limit on posted files
 //	join.go     the side of the device that joins
 //	serve.go    answers requests that concern no chat: those of a new device of the user

@@ -74,14 +74,18 @@ func (co *Courier) composeAndPost(ctx context.Context) {
 		co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Writer().Failed(l) })
 		return
 	}
-	box := co.boxes[at].mail
+	box := co.boxes[at]
 	routine := co.untilHurried(ctx)
 	if co.snapshot().hasNews {
 		co.hurry()
 	}
 	co.inBackground(func() func() {
 		report := (*mailbox.Writer).Posted
-		toSpares, err := box.PostRoutine(ctx, routine, nostr.Secret(l.Secret), l.Raw)
+		toSpares := false
+		err := co.ms.postInTurn(ctx, box.Relays, box.Spares, l.Annexes, routinely(routine))
+		if err == nil {
+			toSpares, err = box.mail.PostRoutine(ctx, routine, nostr.Secret(l.Secret), l.Raw)
+		}
 		if toSpares {
 			report = (*mailbox.Writer).PostedToSpares
 		}

@@ -66,14 +66,14 @@ func (s *server) answerAll(ctx context.Context, box *nostr.Box) error {
 		if reply.GetState() == wire.JoinAnswer_WAITING {
 			continue
 		}
-		raw := one.Seal(s.ms.cfg.Key, reply)
-		if raw == nil {
+		response, isSealed := one.Seal(s.ms.cfg.Key, reply)
+		if !isSealed {
 			continue
 		}
-		if err := box.Post(ctx, nostr.Secret(one.Box), raw); err != nil {
+		if err := box.Post(ctx, nostr.Secret(one.Box), response.Whole); err != nil { // the box is for one device
 			return err
 		}
-		s.requests.Add(raw, one.Box, wallNow())
+		s.requests.Add(response.Whole, one.Box, wallNow())
 		s.onPosted(reply)
 	}
 	return nil

@@ -2,6 +2,7 @@ package courier
 
 import (
 	"context"
+	"slices"
 
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/mailbox"
@@ -47,23 +48,19 @@ func (co *Courier) postSlips(ctx context.Context) {
 func (co *Courier) postSlip(ctx context.Context, lane mailbox.Lane, s *mailbox.Slip) slipPost {
 	posting, cancel := context.WithCancel(ctx)
 	p := slipPost{s, cancel, make(chan struct{}), co.ms.Allowed()}
-	box := co.ms.client.OpenForPosting(co.ms.permitted(s.Relays), nostr.Secret(s.Secret), co.ms.permitted(s.Spares)...)
-	post := func(ctx context.Context, secret nostr.Secret, letter []byte) error {
-		_, err := box.PostRoutine(ctx, context.Background(), secret, letter)
-		return err
-	}
+	post := routinely(context.Background())
 	switch {
 	case s.IsUrgent:
-		post = box.Post
+		post = (*nostr.Box).Post
 	case lane == mailbox.Bulk:
-		post = box.PostBulk
+		post = (*nostr.Box).PostBulk
 	}
+	letters := append(slices.Clone(s.Annexes), mailbox.Annex{Secret: s.Secret, Raw: s.Raw})
 	co.work.Go(func() {
 		defer co.signal()
 		defer close(p.done)
 		defer cancel()
-		err := post(posting, nostr.Secret(s.Secret), s.Raw)
-		box.Close()
+		err := co.ms.postInTurn(posting, s.Relays, s.Spares, letters, post)
 		co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Slips(lane).Done(c.Facts().Now(), s, err == nil) })
 	})
 	return p

@@ -114,6 +114,9 @@ func (s *State) replaceFounder() {
 	}
 }
 
+// AddsWithoutPath reports whether a commit that only adds devices may leave its author's keys as they are.
+func (s *State) AddsWithoutPath() bool { return s.Rules() >= wire.HistoryRules }
+
 // checkCommit validates a member's MLS commit and applies its membership changes to s, which must be a scratch
 // copy from Trial. It returns the reason if the commit is rejected, or "". The MLS proposals must match the
 // changes listed in the event exactly, and the author must be authorized to make each.
@@ -123,7 +126,8 @@ func (s *State) checkCommit(author *Member, e *demes.Event, commit *wire.Commit,
 		return VoidKeys
 	}
 	boundToEvent := LeafDevice(seen.Leaf) == author.Device && bytes.Equal(seen.AuthenticatedData, context[:])
-	if !boundToEvent || !seen.HasPath {
+	lacksPath := !seen.HasPath && !s.AddsWithoutPath() // MLS demands one of any commit that does more than add
+	if !boundToEvent || lacksPath {
 		return VoidKeys
 	}
 	if len(commit.GetChanges()) == 0 {

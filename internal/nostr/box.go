@@ -75,8 +75,8 @@ func (c *Client) Open(relays []string, secrets []Secret, since map[string]int64,
 }
 
 // OpenForPosting is Open for a caller that only posts. The Box fetches nothing that the relays have stored before.
-func (c *Client) OpenForPosting(relays []string, secret Secret, spares ...string) *Box {
-	return c.open(&Box{skipsStored: true}, relays, []Secret{secret}, nil, spares)
+func (c *Client) OpenForPosting(relays []string, secrets []Secret, spares ...string) *Box {
+	return c.open(&Box{skipsStored: true}, relays, secrets, nil, spares)
 }
 
 func (c *Client) open(b *Box, relays []string, secrets []Secret, since map[string]int64, spares []string) *Box {

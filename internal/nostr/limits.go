@@ -32,6 +32,7 @@ type limits struct {
 	queries       int
 	listeners     int   // long-lived subscriptions
 	known         int   // notes that a query may name to leave them out
+	ascending     bool  // a query may ask for the oldest notes
 	backdate      int64 // seconds; see stamper
 }
 
@@ -55,6 +56,7 @@ func newLimits(advertised nip01.Limits) limits {
 		authors:   min(maxAuthors, (message-filterEnvelope)/authorLength),
 		queries:   min(maxQueries, max(1, subscriptions/4)),
 		known:     max(0, advertised.Known),
+		ascending: advertised.Ascending && advertised.Known > 0,
 		backdate:  seconds(maxBackdate),
 	}
 	l.listeners = subscriptions - l.queries

@@ -101,7 +101,7 @@ func TestAPostThatOvertakesItsSubscriptionDoesNotWaitForTheEcho(t *testing.T) {
 		w.relays[0].SetFaults(relaytest.Faults{Delay: 20 * time.Millisecond})
 		for _, letter := range letters(20, 100) {
 			w.relays[0].Store(notesOf(secret, letter, time.Now())...)
-			b := client.OpenForPosting(w.urls, other)
+			b := client.OpenForPosting(w.urls, []Secret{other})
 			within(w, time.Second, func() {
 				if err := b.Post(w.Context(), other, letter); err != nil {
 					w.Fatal(err)

@@ -23,7 +23,7 @@ var errUnwanted = errors.New("the box is no longer read here")
 //
 // Relays return the newest events first. So a scan pages backwards to the oldest, and whenever its buffer is full,
 // it drops the newer half and marks where that began. The marks bound the later windows, and no event is fetched
-// more than a few times.
+// more than a few times. A chat's own server can return the oldest first, and each is then fetched once.
 type scan struct {
 	conn    *conn
 	keys    keyring
@@ -35,15 +35,19 @@ type scan struct {
 	from  int64   // the first second of the next window
 	marks []int64 // the last seconds of the next windows, the earliest last
 
-	held    map[[12]byte]*relayEvent
-	cost    int
-	longest int // the most events that the relay has returned at once
+	held     map[[12]byte]*relayEvent
+	cost     int
+	inSecond int // how many events of the second from have come, by pageForward
+	longest  int // the most events that the relay has returned at once
 }
 
 // next fetches the next batch of a relay's stored events, sorted by time, and reports whether it was the last
 // batch. Each batch covers one time window, and the windows go from oldest to newest.
 func (s *scan) next() (notes []*relayEvent, last bool, err error) {
 	s.held, s.cost = map[[12]byte]*relayEvent{}, 0
+	if s.conn.limits.ascending && len(s.authors) <= s.conn.limits.authors {
+		return s.pageForward()
+	}
 	for authors := range slices.Chunk(s.authors, s.conn.limits.authors) {
 		if err := s.pageBack(authors); err != nil {
 			return nil, false, err
@@ -56,6 +60,46 @@ func (s *scan) next() (notes []*relayEvent, last bool, err error) {
 	}
 	s.from, s.marks = s.ceiling()+1, s.marks[:len(s.marks)-1]
 	return notes, false, nil
+}
+
+// pageForward is next at a relay that returns the oldest events first. The next page begins in the second in which
+// this one ends, and leaves out that second's events.
+func (s *scan) pageForward() (notes []*relayEvent, last bool, err error) {
+	if !s.wanted() {
+		return nil, false, errUnwanted
+	}
+	var lastRefs []string
+	newest := s.from
+	f := nip01.Filter{Authors: s.authors, Since: s.from, Limit: s.conn.limits.page, Known: s.known, Ascending: true}
+	err = s.conn.query(s.keys, f, func(n *relayEvent) {
+		if s.cost > maxWindow+pageSize*paddingStep || n.created < newest {
+			return
+		}
+		if n.created > newest {
+			newest, lastRefs = n.created, nil
+		}
+		lastRefs = append(lastRefs, n.ref)
+		if s.held[n.id] == nil && s.onEvent(n) {
+			s.held[n.id] = n
+			s.cost += n.cost()
+		}
+	})
+	if err != nil {
+		return nil, false, err
+	}
+	if newest > s.from {
+		s.inSecond = 0
+	}
+	s.from, s.inSecond = newest, s.inSecond+len(lastRefs)
+	s.known = slices.Concat(lastRefs, s.known)
+	s.known = s.known[:min(len(s.known), s.conn.limits.known)]
+	switch {
+	case len(lastRefs) == 0:
+		s.from = endOfTime
+	case s.inSecond > s.conn.limits.known: // they cannot all be left out
+		s.from, s.inSecond = s.from+1, 0
+	}
+	return s.sorted(), s.from == endOfTime, nil
 }
 
 // ceiling returns the upper bound of the time range whose events are being fetched from the relay, in Unix

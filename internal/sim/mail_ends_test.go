@@ -79,7 +79,7 @@ func (a *awaited) enclosesText(l stored) bool {
 	if err != nil {
 		a.t.Fatal(err)
 	}
-	return slices.ContainsFunc(l.body.GetEnclosures(), func(one *wire.Enclosure) bool {
+	return slices.ContainsFunc(l.annex().GetEnclosures(), func(one *wire.Enclosure) bool {
 		opened := &wire.Enclosed{}
 		return one.Open(wire.EnvelopeKey(state.Seed), opened) == nil && bytes.Contains(wire.Marshal(opened), []byte("with old keys"))
 	})

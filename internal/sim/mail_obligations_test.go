@@ -56,7 +56,7 @@ func TestADispatchIsRepeatedWhileItIsUseful(t *testing.T) {
 	ann, bo := p.Nodes[0], p.Nodes[1]
 	d := dispatch.Dispatch{To: bo.ID, Topic: "test", Version: demes.Hash{1}, Frame: &wire.Frame{Kind: &wire.Frame_AccountSync{AccountSync: &wire.AccountSync{}}}, TTL: 30 * day}
 	send := func() { ann.input(func() { ann.chat.At(ann.clock()).Mailbox().Dispatches().Send(d) }) }
-	hasDispatch := func(l stored) bool { return len(l.body.GetDispatches()) > 0 }
+	hasDispatch := func(l stored) bool { return len(l.annex().GetDispatches()) > 0 }
 	for week := range 8 {
 		before := len(p.relay.letters)
 		p.visit(ann, send)

@@ -101,7 +101,7 @@ func (r *relay) awaitResponse(g *mailGuest) {
 	}
 	a, now := g.attempt, g.clock().Wall
 	secrets := g.route.Secrets(now)
-	for _, l := range r.lettersFor(g.Node, secrets, a.cursor) {
+	for _, l := range r.lettersFor(g.Node, slices.Concat(secrets, wire.AnnexSecrets(secrets, g.ID)), a.cursor) {
 		a.Step(l.raw)
 		a.isPosted = a.isPosted || a.IsPosted()
 	}

@@ -40,6 +40,15 @@ type stored struct {
 	at     int64 // by its author's clock
 }
 
+// annex returns the contents of a letter that is for one reader, or nil.
+func (l stored) annex() *wire.LetterBody {
+	letter, body := &wire.Letter{}, &wire.LetterBody{}
+	if wire.Unmarshal(l.raw, letter) != nil || wire.Unmarshal(letter.GetBody(), body) != nil || body.GetNumber() != 0 {
+		return nil
+	}
+	return body
+}
+
 // reader is the courier of one run of a device.
 type reader struct {
 	chat    *chat.Chat
@@ -121,11 +130,16 @@ func (r *relay) postSlip(n *Node, rd *reader, lane mailbox.Lane) {
 		return
 	}
 	rd.posting[lane] = true
-	isTaken := r.offer(n, s.Secret, s.Raw, "a slip")
+	isTaken := r.offerAnnexes(n, s.Annexes) && r.offer(n, s.Secret, s.Raw, "a slip")
 	r.later(n, rd, func(m *mailbox.Mailbox) {
 		rd.posting[lane] = false
 		m.Slips(lane).Done(n.clock(), s, isTaken)
 	})
+}
+
+// offerAnnexes takes, loses or refuses each annex, up to the first that it refuses.
+func (r *relay) offerAnnexes(n *Node, annexes []mailbox.Annex) (areTaken bool) {
+	return !slices.ContainsFunc(annexes, func(a mailbox.Annex) bool { return !r.offer(n, a.Secret, a.Raw, "an annex") })
 }
 
 // offer takes, loses or refuses a letter that is not judged. It returns false if it refuses.
@@ -173,7 +187,7 @@ func (r *relay) fetch(n *Node, rd *reader) {
 				if isKept && slices.Contains(b.Personal, l.secret) {
 					personal = append(personal, l.raw)
 				}
-				if isKept && slices.Contains(b.Secrets, l.secret) {
+				if isKept && slices.Contains(slices.Concat(b.Secrets, b.Annexes), l.secret) {
 					found = append(found, l.raw)
 					if r.faults > 0 && l.body != nil { // a faultless relay leaves an old copy no excuse
 						r.check.signed.recordFrame(n, haveFor(n, l.body))
@@ -235,7 +249,7 @@ func (r *relay) post(n *Node, rd *reader, l *mailbox.Letter) {
 	}
 	r.keepsOut(n, l.Secret, body)
 	report, one := (*mailbox.Writer).Failed, stored{l.Secret, l.Raw, body, n, n.clock().Wall}
-	if !r.down && !r.happens() {
+	if r.offerAnnexes(n, l.Annexes) && !r.down && !r.happens() {
 		report = (*mailbox.Writer).Posted
 		for _, e := range body.GetEvents() {
 			r.check.screens.mailed[wire.GuessID(e.GetBody())] = true

@@ -12523,8 +12523,8 @@ func (x *Letter) GetSignature() []byte {
 type LetterBody struct {
 	state            protoimpl.MessageState `protogen:"open.v1"`
 	Chat             []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
-	Number           uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"` // higher with each letter of the device; at least its Unix time in ms
-	Have             *Have                  `protobuf:"bytes,3,opt,name=have,proto3" json:"have,omitempty"`      // head, removals, and the mark of each member that has written
+	Number           uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"` // higher with each letter of the device; at least its Unix time in ms; 0 in an annex
+	Have             *Have                  `protobuf:"bytes,3,opt,name=have,proto3" json:"have,omitempty"`      // head, removals, and the marks that may have changed
 	Held             uint64                 `protobuf:"varint,4,opt,name=held,proto3" json:"held,omitempty"`     // as in Marks
 	Events           []*Event               `protobuf:"bytes,5,rep,name=events,proto3" json:"events,omitempty"`
 	Order            *Settled               `protobuf:"bytes,6,opt,name=order,proto3" json:"order,omitempty"`           // from, entries and signed
@@ -13932,7 +13932,7 @@ func (x *HistoryCursor) GetContent() uint64 {
 type Enclosure struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	KeyHash       []byte                 `protobuf:"bytes,1,opt,name=key_hash,json=keyHash,proto3" json:"key_hash,omitempty"`
-	Sealed        []byte                 `protobuf:"bytes,2,opt,name=sealed,proto3" json:"sealed,omitempty"` // Enclosed; in the box of an invite, JoinAnswer
+	Sealed        []byte                 `protobuf:"bytes,2,opt,name=sealed,proto3" json:"sealed,omitempty"` // Enclosed, or for a join request JoinAnswer; empty in a label
 	From          *HistoryCursor         `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`     // where this part of a history begins,
 	Rest          *HistoryCursor         `protobuf:"bytes,5,opt,name=rest,proto3" json:"rest,omitempty"`     // and the next one
 	unknownFields protoimpl.UnknownFields

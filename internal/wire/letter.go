@@ -48,6 +48,19 @@ func NextSecret(secret demes.Hash) demes.Hash {
 	return demes.Sum(slices.Concat([]byte("DeMes 1 next week\x00"), secret[:]))
 }
 
+// AnnexSecret returns the secret under which a box has what is for one device alone (spec/members.md#annexes).
+func AnnexSecret(secret demes.Hash, reader demes.DeviceID) demes.Hash {
+	return demes.Sum([]byte("DeMes 1 annex\x00"), secret[:], reader[:])
+}
+
+// AnnexSecrets returns the AnnexSecret for each of some secrets.
+func AnnexSecrets(secrets []demes.Hash, reader demes.DeviceID) (all []demes.Hash) {
+	for _, secret := range secrets {
+		all = append(all, AnnexSecret(secret, reader))
+	}
+	return all
+}
+
 // InviteSecret returns the secret of the box in which guests ask to join by an invite.
 func InviteSecret(chat demes.ChatID, inviteKey []byte) demes.Hash {
 	return demes.Sum(slices.Concat([]byte("DeMes 1 invite box\x00"), chat[:], inviteKey))
@@ -83,6 +96,11 @@ func Enclose(key []byte, m proto.Message) (*Enclosure, error) {
 	sealed, err := SealEnvelope(key, enclosureInfo, Marshal(m))
 	sum := demes.Sum(key)
 	return &Enclosure{KeyHash: sum[:], Sealed: sealed}, err
+}
+
+// Label returns an enclosure without its contents. It tells the other members that the request is answered.
+func (x *Enclosure) Label() *Enclosure {
+	return &Enclosure{KeyHash: x.GetKeyHash(), From: x.GetFrom(), Rest: x.GetRest()}
 }
 
 // IsFor reports whether an enclosure is the response to the request with the given public key.

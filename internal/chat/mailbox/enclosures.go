@@ -27,9 +27,9 @@ func (an *answers) queueEnclosureRequest(l *letter, r *recipient) {
 }
 
 // sealEnclosures builds and encrypts the responses to members' requests for message contents and chat history, as
-// many as fit into one post to the relays. An oversized response is attempted only once, so that an upload that
+// many as fit into one post to the relays, and adds them to annexes. An oversized response is attempted only once, so that an upload that
 // never finishes cannot block other posts.
-func (an *answers) sealEnclosures() (out []*wire.Enclosure) {
+func (an *answers) sealEnclosures(annexes annexBodies) (out []*wire.Enclosure) {
 	room := maxLetterBytes
 	for _, o := range an.obligations.Owed.Due(inventory.Enclosure) {
 		if room < 0 {
@@ -40,6 +40,7 @@ func (an *answers) sealEnclosures() (out []*wire.Enclosure) {
 			an.obligations.Owed.Delete(o.Key)
 			continue
 		}
+		annexes.of(o.Reader).Enclosures = []*wire.Enclosure{one}
 		out, room = append(out, one), room-len(one.GetSealed())
 		if len(one.GetSealed()) > 2*maxLetterBytes {
 			an.recordAnswer(demes.DeviceID{}, one, an.wall()+letterTTL)

@@ -71,7 +71,8 @@ func (an *answers) queuePart() {
 		r.Rest = nil
 		return
 	}
-	slip := an.slips.slipTo(an.boxes.postingBox(len(an.boxes.stored.Boxes)-1), &wire.Slip{Kind: &wire.Slip_Part{Part: one}})
+	slip := an.slips.slipTo(an.boxes.postingBox(len(an.boxes.stored.Boxes)-1), &wire.Slip{Kind: &wire.Slip_Part{Part: one.Label()}})
+	slip.Annexes = an.signAnnexes(slip.Secret, annexBodies{to: {Enclosures: []*wire.Enclosure{one}}})
 	an.slips.lanes[Bulk].Post(slip, func() { an.recordAnswer(an.facts.Self(), one, an.wall()+letterTTL) })
 }
 

@@ -36,7 +36,7 @@
 //	copyCheck    copies.go       detecting that this device is an old copy
 //	slips        slips.go        letters outside the numbering
 //	stragglers   stragglers.go   telling a device of the newest box, or of its removal
-//	responder    responder.go    building an enclosure
+//	responder    responder.go    building an enclosure; annexes.go addresses it to its reader
 //	answers      answers.go      serving single readers; service.go says for how long
 //	             enclosures.go   their requests for contents; history_parts.go paces a history
 //	repeater     repeat.go       posting the backlog again; yield.go leaves that to another member

@@ -18,6 +18,7 @@ type Box struct {
 	Relays   []string
 	Spares   []string // read too, and posted to only if no other relay takes a letter
 	Secrets  []demes.Hash
+	Annexes  []demes.Hash // this device's secret beside each of those; their letters go to Step too
 	Personal []demes.Hash // further secrets to read there; their letters go to StepPersonal
 	Position              // as it was passed to SetPositions
 }
@@ -36,6 +37,7 @@ func (m *Mailbox) Plan() Plan {
 		for w := first; w <= week; w++ { // another clock may be a week ahead
 			one.Secrets = append(one.Secrets, wire.NextSecret(one.Secrets[len(one.Secrets)-1]))
 		}
+		one.Annexes = wire.AnnexSecrets(one.Secrets, m.facts.Self())
 		p.Boxes = append(p.Boxes, one)
 	}
 	for _, l := range m.boxes.distinctLeads(week) {

@@ -45,6 +45,9 @@ func markOf(l *letter, author demes.DeviceID) demes.Mark {
 	return demes.Mark{Device: author}
 }
 
+// hasAllMarks reports whether a letter certainly names all that its sender holds, which may be less than before.
+func (l *letter) hasAllMarks() bool { return l.GetResend() != 0 }
+
 // inbox applies received letters: it passes each of their fields to the part that it concerns.
 //
 // Invariants:
@@ -128,6 +131,12 @@ func (in *inbox) apply(l *letter) (done bool) {
 // sender's progress and requests, and responses to earlier requests. It also records what the relays are now known
 // to hold.
 func (in *inbox) recordMetadata(l *letter) {
+	for _, one := range l.GetEnclosures() {
+		in.requester.readEnclosure(l.from, one)
+	}
+	if l.isAnnex() {
+		return
+	}
 	l.expiry = in.backlog.expiryOf(l)
 	if l.from == in.facts.Self() {
 		in.catchUp.FoundOwn(l.GetNumber())
@@ -138,9 +147,6 @@ func (in *inbox) recordMetadata(l *letter) {
 	}
 	in.council.HandleLetter(l.from, l.GetNumber(), l.GetCouncil(), in.phases.read)
 	in.repeater.recordPosted(l)
-	for _, one := range l.GetEnclosures() {
-		in.requester.readEnclosure(l.from, one)
-	}
 	if !l.GetMore() {
 		in.catchUp.recordExpected(l)
 	} else if l.from != in.facts.Self() {

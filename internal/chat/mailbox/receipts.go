@@ -2,6 +2,7 @@ package mailbox
 
 import (
 	"cmp"
+	"maps"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -14,7 +15,9 @@ func (rs *Readers) recordDelivered(l *letter) {
 	if l.GetHave().GetHead().GetLine() == facts.State().Head.Line {
 		rs.reads.RecordMarks(l.from, l.GetHeld(), l.GetRead(), session.ReadLacks(l.GetLacks()))
 	}
-	if own := markOf(l, facts.Self()); rs.hasEvent(own) {
+	own := markOf(l, facts.Self())
+	isNamed := own.Seq != 0 || l.hasAllMarks()
+	if isNamed && rs.hasEvent(own) {
 		r := rs.recipient(l.from)
 		if r.HeldOwn != own {
 			rs.signals.markChanged()
@@ -50,14 +53,19 @@ func (rs *Readers) restoreDelivered() {
 // recordHoldings records the version vector and the spare relays that a device's newest letter names.
 func (rs *Readers) recordHoldings(l *letter, r *recipient) {
 	r.Spares = l.GetSpares()
-	r.holds, r.Pending = map[demes.DeviceID]uint64{}, map[demes.DeviceID]uint64{}
+	holds := map[demes.DeviceID]uint64{}
+	if !l.hasAllMarks() {
+		maps.Copy(holds, r.holds)
+	}
 	for _, raw := range l.GetHave().GetMarks() {
 		mark := wire.GetMark(raw)
-		r.holds[mark.Device] = mark.Seq
-		if author := rs.facts.State().Members[mark.Device]; author != nil && mark.Seq > author.LastSeq {
-			r.Pending[mark.Device] = mark.Seq
-		}
+		holds[mark.Device] = mark.Seq
 	}
+	r.holds, r.Pending = holds, maps.Clone(holds)
+	maps.DeleteFunc(r.Pending, func(d demes.DeviceID, seq uint64) bool {
+		author := rs.facts.State().Members[d]
+		return author == nil || seq <= author.LastSeq
+	})
 }
 
 // recordNewest records a letter with a higher number than all before. Its sender has this device's log up to index.

@@ -62,7 +62,8 @@ func (rq *requester) readEnclosure(from demes.DeviceID, one *wire.Enclosure) {
 	for _, r := range rq.responses {
 		size += r.size
 	}
-	if rq.stored.Seed == nil || size > 2*MaxWaiting {
+	isLabel := len(one.GetSealed()) == 0
+	if isLabel || rq.stored.Seed == nil || size > 2*MaxWaiting {
 		return
 	}
 	key, enclosed := wire.EnvelopeKey(rq.stored.Seed), &wire.Enclosed{}

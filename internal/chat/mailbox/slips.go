@@ -30,10 +30,11 @@ var slipBackoff = timing.Backoff[int64]{Min: minLetterInterval, Max: minResendDe
 
 // Slip is a signed letter with the place to post it.
 type Slip struct {
-	Relays []string
-	Spares []string
-	Secret demes.Hash
-	Raw    []byte
+	Relays  []string
+	Spares  []string
+	Secret  demes.Hash
+	Raw     []byte
+	Annexes []Annex
 
 	IsUrgent bool // it has no later chance, so it may use the reserve of the rate limit
 

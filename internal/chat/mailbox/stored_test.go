@@ -10,7 +10,7 @@ import (
 // storedKeys are the keys of the stored JSON. Later releases have to read them all.
 const storedKeys = `
 	Acceptances Asked AskedAt Began Boxes ConfirmedAt ContentsUpTo ContestedAt CopyID CouncilPosted Cut Deferred DrainsUntil
-	EarlyPosted Enclosed Expelled FormerRelays HasInventory Inventory Invites InvitesRead LacksPosted Last LastRelease Leads
+	EarlyPosted Enclosed Expelled FormerRelays HasInventory HeadPosted Inventory Invites InvitesRead LacksPosted Last LastRelease Leads
 	Line LineAt LinkAt LinkRelays LostAt Marked Number OnSpares Order Owed OwesLetter PartAt Parts ReadAt ReadPosted
 	Recipients Refilling RelaysAt RemovalFrom Reposted Requests Resend ResendAt Revoked RevokedPosted Seed Settled
 	SidePosted Signed SparesAt StaleBefore Unheard Vouches Wanted WantedSince`

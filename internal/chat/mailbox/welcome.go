@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -54,11 +55,15 @@ func (m *Mailbox) writtenUnawareOf(index uint64) (refs []*wire.EventRef) {
 
 // postResponse queues the response to a join request. One relay is enough for a slip, and a guest may know only the
 // newest. So while older ones are in use, those of the newest box get a slip of their own.
-func (m *Mailbox) postResponse(secret demes.Hash, raw []byte, onPosted func()) (isQueued func() bool) {
+func (m *Mailbox) postResponse(guest demes.DeviceID, secret demes.Hash, response joinbox.Response, onPosted func()) (isQueued func() bool) {
 	all, newest := m.Plan().Invites.Relays, m.boxes.Relays()
-	slips := []*Slip{{Relays: all, Secret: secret, Raw: raw, IsUrgent: true}}
+	slipTo := func(relays []string) *Slip {
+		annex := Annex{wire.AnnexSecret(secret, guest), response.Whole}
+		return &Slip{Relays: relays, Secret: secret, Raw: response.Label, Annexes: []Annex{annex}, IsUrgent: true}
+	}
+	slips := []*Slip{slipTo(all)}
 	if len(newest) > 0 && len(newest) < len(all) {
-		slips = append(slips, &Slip{Relays: newest, Secret: secret, Raw: raw, IsUrgent: true})
+		slips = append(slips, slipTo(newest))
 	}
 	for _, s := range slips {
 		m.slips.lanes[Responses].Post(s, onPosted)

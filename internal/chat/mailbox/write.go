@@ -24,15 +24,19 @@ const (
 	maxLetterBytes = 256 << 10
 	// markBytes is the approximate size of a settled entry that only refers to its event.
 	markBytes = 100
+	// maxMarksSpan is how many entries are read to find the marks that have changed. After more, a letter has all.
+	maxMarksSpan = 256
 )
 
 // Letter is a signed store-and-forward message that is ready to be posted to the relays.
 type Letter struct {
-	Box    uint64 // the ID of a box in the Plan
-	Secret demes.Hash
-	Raw    []byte
+	Box     uint64 // the ID of a box in the Plan
+	Secret  demes.Hash
+	Raw     []byte
+	Annexes []Annex
 
-	body   *wire.LetterBody
+	body   *wire.LetterBody // with whole enclosures
+	have   []byte           // the encoded version vector, with all marks
 	parcel parcel
 	asked  []byte // hash of its enclosure request
 
@@ -107,6 +111,7 @@ type storedWriter struct {
 	ReadPosted    uint64           `json:",omitempty"` // the read receipt in this device's last letter
 	LacksPosted   session.Lacks    `json:",omitzero"`  // the missing contents in this device's last letter
 	CouncilPosted demes.Hash       `json:",omitzero"`  // the councilHash when the whole order was last posted
+	HeadPosted    demes.Head       `json:",omitzero"`  // the head in this device's last letter
 	SidePosted    sideNews         `json:",omitzero"`  // what this device's last letter said of its side
 }
 
@@ -161,14 +166,22 @@ func (w *Writer) Compose() *Letter {
 	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(w.wall())), body: body, parcel: p, staleBefore: w.backlog.stored.StaleBefore}
 	offersKeys := w.sides.HasRival() || w.readers.anyRecipient(func(r *recipient) bool { return r.Service.AwaitsKeys })
 	body.Side, body.Keys, l.side = w.recovery.SideForLetter(len(body.Resent) > 0), w.rejoins.keyFrameToPost(offersKeys), w.sides.currentSideNews()
+	var enclosures []*wire.Enclosure
+	annexes := annexBodies{}
 	if !p.isOld && !p.isAhead {
-		body.Enclosures = w.answers.sealEnclosures()
+		enclosures = w.answers.sealEnclosures(annexes)
 	}
 	if !p.isOld && !p.isClosed && earlier == nil {
-		body.Dispatches, l.dispatched = w.answers.dispatches.Seal(maxLetterBytes)
+		l.dispatched = w.answers.dispatches.Seal(maxLetterBytes, func(to demes.DeviceID, sealed []byte) {
+			annexes.of(to).Dispatches = append(annexes.of(to).Dispatches, sealed)
+		})
 		body.Ask, l.asked = w.requester.enclosureRequest()
 	}
-	l.Raw = wire.SealLetter(facts.Config().Key, body)
+	l.have = wire.Marshal(body.Have)
+	body.Have.Marks = w.newMarks(body)
+	body.Enclosures = labelsOf(enclosures)
+	l.Raw, l.Annexes = wire.SealLetter(facts.Config().Key, body), w.signAnnexes(l.Secret, annexes)
+	body.Enclosures = enclosures
 	return l
 }
 
@@ -196,7 +209,8 @@ func (w *Writer) Posted(l *Letter) {
 	w.catchUp.markRead()
 	w.signals.recordPost()
 	w.copyCheck.clearForks()
-	w.receiptAt, w.lastHave = 0, wire.Marshal(l.body.GetHave())
+	w.receiptAt, w.lastHave = 0, l.have
+	w.stored.HeadPosted = wire.GetHead(l.body.GetHave().GetHead())
 	if l.body.GetHave().GetHead().GetLine() == facts.State().Head.Line && l.parcel.to <= facts.State().Head.Index {
 		w.backlog.markCleared(l.parcel)
 	}
@@ -287,6 +301,27 @@ func (w *Writer) have() *wire.Have {
 		Head: wire.PutHead(facts.State().Head), Marks: wire.PutMarks(marks), Removals: w.roster.RemovalProofsFor(&inThisLine),
 		Version: &wire.Version{Release: wire.Release},
 	}
+}
+
+// newMarks returns the marks that a letter needs: the sender's own, and those that may have changed since its last
+// letter. The answer to a resend has all, and so do a request for one and the first letter in a line.
+func (w *Writer) newMarks(body *wire.LetterBody) []*wire.Mark {
+	all, head, last := body.GetHave().GetMarks(), w.facts.State().Head, w.stored.HeadPosted
+	isInStep := last.Line == head.Line && last.Index+1 >= w.facts.Log().First() && head.Index-last.Index <= maxMarksSpan
+	isResend := body.GetResend() != 0 || len(body.GetResent()) > 0
+	if last.Index == 0 || !isInStep || isResend || w.sides.HasRival() {
+		return all
+	}
+	isNew := map[demes.DeviceID]bool{w.facts.Self(): true}
+	for entry := range w.entries(last.Index+1, head.Index) {
+		if entry.Event != nil {
+			isNew[entry.Event.ID.Device] = true
+		}
+	}
+	return slices.DeleteFunc(all, func(raw *wire.Mark) bool {
+		author := wire.GetMark(raw).Device
+		return !isNew[author] && len(w.facts.Pending().Logs[author]) == 0
+	})
 }
 
 // gather collects the events and committed entries for the next post to the store-and-forward relays, up to about

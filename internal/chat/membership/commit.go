@@ -109,12 +109,16 @@ func (m *Membership) makeCommit(context demes.Hash) (*wire.Commit, *mls.Staged, 
 	if len(commit.Changes) == 0 && !m.refreshDue() {
 		return nil, nil, nil
 	}
+	// A path has a ciphertext for each member that has not renewed its keys yet, as in a group that is filling.
+	order.SkipPath = len(order.Add) > 0 && len(order.Remove) == 0 && !m.refreshWanted && m.facts.State().AddsWithoutPath()
 	m.refreshWanted = false
-	profile, err := keys.NewProfile(m.facts.Config(), m.facts.State().Suite, m.facts.RawChatID())
-	if err != nil {
-		return nil, nil, err
+	if !order.SkipPath {
+		profile, err := keys.NewProfile(m.facts.Config(), m.facts.State().Suite, m.facts.RawChatID())
+		if err != nil {
+			return nil, nil, err
+		}
+		order.Profile = &profile
 	}
-	order.Profile = &profile
 	staged, err := m.keys.Group().Commit(order, time.UnixMilli(m.facts.State().LogMs))
 	if err != nil {
 		m.DropChanges(commit)

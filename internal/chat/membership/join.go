@@ -51,12 +51,14 @@ func (js *JoinServer) HandleJoin(from demes.DeviceID, address string, ask *wire.
 		delete(js.membership.admitted, device)
 		return &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused), Out: true}
 	}
+	earlier := js.membership.admitted[device]
 	answer := js.handleVerified(device, address, body, ask)
 	if who := js.membership.admitted[device]; who != nil {
 		who.beganMs = ask.GetBeganMs()
 		if address == MailAddress {
 			js.mailed++
 			who.rank = js.mailed
+			js.membership.recordMailed(who, earlier, device, body)
 		}
 	}
 	if isOutdated && answer.GetState() == wire.JoinAnswer_WELCOME {

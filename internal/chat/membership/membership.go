@@ -61,9 +61,11 @@ type Membership struct {
 type applicant struct {
 	request  *wire.JoinRequest
 	keys     *mls.KeyPackage
-	replaces demes.DeviceID // the device of the same account that it replaces; zero: none
-	beganMs  int64          // see wire.JoinAsk
-	rank     int            // among the requests by mail, which get the last uses of an invite in this order
+	replaces demes.DeviceID   // the device of the same account that it replaces; zero: none
+	beganMs  int64            // see wire.JoinAsk
+	rank     int              // among the requests by mail, which get the last uses of an invite in this order
+	mailedAt int64            // Mono ms when this device first admitted its request by mail; 0: it came over a link
+	sponsors []demes.DeviceID // the other members who may commit for a request by mail, and go before this device
 }
 
 // New returns the component that adds devices to a chat and removes them.
@@ -82,12 +84,19 @@ func New(
 }
 
 // AddAt returns the time at which the next MLS commit may add the accepted joiners, in monotonic ms. It returns 0
-// if no joiner is waiting for MinAddInterval to pass.
+// if that may happen now, or nobody waits.
 func (m *Membership) AddAt() int64 {
-	if at := m.addedAt + MinAddInterval; len(m.admitted) > 0 && m.addedAt != 0 && at > m.facts.Now().Mono {
-		return at
+	if len(m.admitted) == 0 {
+		return 0
 	}
-	return 0
+	at := m.firstTurn()
+	if m.addedAt != 0 {
+		at = max(at, m.addedAt+MinAddInterval)
+	}
+	if at <= m.facts.Now().Mono {
+		return 0
+	}
+	return at
 }
 
 // IsAdmitted reports whether this device has accepted the given device's join request, and the join has yet to

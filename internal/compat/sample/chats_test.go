@@ -43,7 +43,9 @@ func TestFriendsGoOn(t *testing.T) {
 		cy.getsHistory(ducks, ann)
 
 		must(0, bo.StartChat(t.Context(), trip))(t)
-		w.until("the lobby has started", func() bool { return cy.view(trip).Phase == demes.PhaseLive })
+		w.until("the lobby has started", func() bool {
+			return bo.view(trip).Phase == demes.PhaseLive && cy.view(trip).Phase == demes.PhaseLive
+		})
 		w.talk(trip, bo, cy)
 	})
 }

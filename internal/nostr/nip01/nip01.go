@@ -137,6 +137,8 @@ type Filter struct {
 	Until   int64    `json:"until,omitempty"`
 	Limit   int      `json:"limit"`
 	Known   []string `json:"known,omitempty"` // the start of each id to leave out; see Limits.Known
+	// Ascending selects the oldest events, and has them sent in that order; see Limits.Ascending.
+	Ascending bool `json:"ascending,omitempty"`
 }
 
 // Matches reports whether e has one of the filter's authors and kinds, and is within its time range.
@@ -198,6 +200,7 @@ type Limits struct {
 	Page             int   `json:"max_limit,omitempty"`
 	Oldest           int64 `json:"created_at_lower_limit,omitempty"` // in seconds before now
 	Known            int   `json:"max_known,omitempty"`              // how many ids a filter's Known may have; an extension of DeMes's server
+	Ascending        bool  `json:"ascending,omitempty"`              // a filter may be Ascending; another one
 	ProofOfWork      int   `json:"min_pow_difficulty,omitempty"`
 	AuthRequired     bool  `json:"auth_required,omitempty"`
 	PaymentRequired  bool  `json:"payment_required,omitempty"`

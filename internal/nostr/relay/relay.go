@@ -156,7 +156,7 @@ func (r *Relay) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 
 func serveInfo(w http.ResponseWriter) {
 	w.Header().Set("Content-Type", "application/nostr+json")
-	limits := nip01.Limits{MessageLength: maxMessage, Subscriptions: maxSubscriptions, Page: maxPage, Known: maxKnown}
+	limits := nip01.Limits{MessageLength: maxMessage, Subscriptions: maxSubscriptions, Page: maxPage, Known: maxKnown, Ascending: true}
 	_ = json.NewEncoder(w).Encode(nip01.Info{Limits: limits, NIPs: []any{1, 11, 40}}) // the client has left
 }
 

@@ -17,6 +17,8 @@ const (
 	maxMessage = 64 << 10
 	// maxPage is how many stored notes one filter returns.
 	maxPage = 500
+	// maxAscendingBytes ends an ascending page early, so that a device can hold all of it.
+	maxAscendingBytes = 4 << 20
 	// maxFilters and maxKeys bound one subscription. A device names up to 251 authors.
 	maxFilters, maxKeys = 4, 256
 	// maxKnown is how many notes a filter can leave out, each by the first knownDigits of its id.
@@ -84,6 +86,7 @@ type filter struct {
 	since, until int64
 	limit        int
 	known        []string // sorted
+	ascending    bool     // it selects the oldest notes
 }
 
 func parseFilters(raw []json.RawMessage) (filters []filter, err error) {
@@ -107,14 +110,14 @@ func parseFilters(raw []json.RawMessage) (filters []filter, err error) {
 
 func parseFilter(raw json.RawMessage) (filter, error) {
 	f := filter{until: math.MaxInt64, limit: maxPage}
-	targets := map[string]any{"ids": &f.ids, "authors": &f.authors, "kinds": &f.kinds, "since": &f.since, "until": &f.until, "limit": &f.limit, "known": &f.known}
+	targets := map[string]any{"ids": &f.ids, "authors": &f.authors, "kinds": &f.kinds, "since": &f.since, "until": &f.until, "limit": &f.limit, "known": &f.known, "ascending": &f.ascending}
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(raw, &fields) != nil {
 		return f, refusal("invalid: a filter is a JSON object")
 	}
 	for name, value := range fields {
 		if targets[name] == nil {
-			return f, refusal("unsupported: a filter can have ids, authors, kinds, since, until, limit and known")
+			return f, refusal("unsupported: a filter can have ids, authors, kinds, since, until, limit, known and ascending")
 		}
 		if json.Unmarshal(value, targets[name]) != nil {
 			return f, refusal("invalid: the filter has a malformed value for " + name)

@@ -153,7 +153,7 @@ func (s *session) publish(pool Pool, e *nip01.Event) error {
 	return err
 }
 
-// subscribe sends the stored notes that match, the newest first. New ones wait in the backlog until the EOSE.
+// subscribe sends the stored notes that match. New ones wait in the backlog until the EOSE.
 func (s *session) subscribe(pool Pool, sub *subscription) error {
 	if !s.relay.ratesOf(pool).queries.Allow() {
 		return errRateLimited

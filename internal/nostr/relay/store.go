@@ -49,6 +49,7 @@ const schema = `
 
 // A header is what filters look at, and where the note is stored.
 type header struct {
+	size       int64 // as its pool counts it; only find sets it
 	row        int64
 	id, author key
 	created    int64
@@ -214,23 +215,38 @@ func (s *store) find(chat string, filters []filter, now int64) (all []header, er
 			if err != nil {
 				return nil, fmt.Errorf("find notes: %w", err)
 			}
-			found = merge(found, more)
-			found = found[:min(len(found), f.limit)]
+			found = f.firstPage(merge(found, more, f.ascending))
 		}
-		all = merge(all, found)
+		all = merge(all, found, f.ascending)
 	}
 	return all, nil
 }
 
-// lookUp returns the newest notes that have the key in a column, and match f. It reads only a range of an index.
+// firstPage returns the beginning of a sorted list that one response to f has room for.
+func (f *filter) firstPage(found []header) []header {
+	var size int64
+	for i, h := range found {
+		size += h.size
+		if i == f.limit || f.ascending && size > maxAscendingBytes {
+			return found[:i]
+		}
+	}
+	return found
+}
+
+// lookUp returns the newest or oldest notes that have the key in a column, and match f. It reads only a range of an index.
 func (s *store) lookUp(chat, column string, k key, f *filter, now int64) (found []header, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	order := "DESC"
+	if f.ascending {
+		order = "ASC"
+	}
 	// With a bare parameter as its limit, SQLite would compile the statement again for each run.
-	sql := `SELECT row, id, author, created FROM notes WHERE chat = ? AND ` + column + ` = ?
-		AND created BETWEEN ? AND ? AND expires > ? ORDER BY created DESC, id LIMIT ? + 0`
+	sql := `SELECT row, id, author, created, size FROM notes WHERE chat = ? AND ` + column + ` = ?
+		AND created BETWEEN ? AND ? AND expires > ? ORDER BY created ` + order + `, id LIMIT ? + 0`
 	err = s.each(sql, func(row *sqlite3.Stmt) {
-		h := header{row: row.ColumnInt64(0), created: row.ColumnInt64(3)}
+		h := header{row: row.ColumnInt64(0), created: row.ColumnInt64(3), size: row.ColumnInt64(4)}
 		copy(h.id[:], row.ColumnRawBlob(1))
 		copy(h.author[:], row.ColumnRawBlob(2))
 		if f.matches(h) {
@@ -240,11 +256,15 @@ func (s *store) lookUp(chat, column string, k key, f *filter, now int64) (found 
 	return found, err
 }
 
-// merge returns the union of two lists, in the order of NIP-01.
-func merge(a, b []header) []header {
+// merge returns the union of two lists, in the order of NIP-01 or with the oldest first.
+func merge(a, b []header, ascending bool) []header {
+	direction := -1
+	if ascending {
+		direction = 1
+	}
 	all := append(a, b...)
 	slices.SortFunc(all, func(x, y header) int {
-		return cmp.Or(cmp.Compare(y.created, x.created), bytes.Compare(x.id[:], y.id[:]))
+		return cmp.Or(direction*cmp.Compare(x.created, y.created), bytes.Compare(x.id[:], y.id[:]))
 	})
 	return slices.Compact(all)
 }

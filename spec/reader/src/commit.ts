@@ -99,7 +99,7 @@ function rejoin(chat: Chat, commit: Commit, mls: PublicCommit) {
   const { device } = mls.committer
   const member = find(s.members, device)
   need(commit.changes.length === 0 && mls.removes.join() === device, "a rejoin changes only its own leaf")
-  need(checkVoucher(mls.authenticatedData, s.chat, s.epoch, mls.leafKey) === device, "the voucher of another device")
+  need(mls.leafKey && checkVoucher(mls.authenticatedData, s.chat, s.epoch, mls.leafKey) === device, "the voucher of another device")
   need(member && !member.leaving, "no member, or a silenced one")
   member.rejoined = notTooSoon(chat, member.rejoined, MINUTE)
 }
@@ -129,6 +129,7 @@ export async function commit(chat: Chat, author: Member, event: CheckedEvent) {
     rejoin(draft, payload, mls)
   } else {
     need(mls.committer.device === author.device, "not from the author's leaf")
+    need(mls.leafKey || s.rules >= 4, "no path")
     need(mls.authenticatedData === eventContext(event.body), "the commit of another event")
     applyChanges(draft, author, payload.changes, mls)
     if (payload.changes.length === 0) s.refreshed = notTooSoon(draft, s.refreshed, 10n * MINUTE, !chat.firstRelease)

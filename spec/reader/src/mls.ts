@@ -35,7 +35,8 @@ export interface PublicCommit {
   next: Group
   external: boolean
   committer: DeviceCert
-  leafKey: Hex
+  /** The signature key of the new leaf; absent without a path. */
+  leafKey?: Hex
   authenticatedData: Hex
   adds: { cert: DeviceCert; keyPackageHash: Hex }[]
   removes: Hex[]
@@ -132,12 +133,12 @@ export async function applyCommit(group: Group, data: Hex, chat: Hex): Promise<P
   const tags = [auth.confirmationTag, ...("membershipTag" in message.publicMessage ? [message.publicMessage.membershipTag] : [])]
   need(tags.every((tag) => tag.length === 32), "a tag of another length")
   const { path } = content.commit
-  need(path, "no path")
 
   const external = content.sender.senderType === "new_member_commit"
   let sender = content.sender.senderType === "member" ? toLeafIndex(content.sender.leafIndex) : undefined
   need(external || (sender !== undefined && group.owners.has(sender)), "the sender has no leaf")
-  const key = sender === undefined ? path.leafNode.signaturePublicKey : trees.getSignaturePublicKeyFromLeafIndex(group.tree, sender)
+  const key = sender === undefined ? path?.leafNode.signaturePublicKey : trees.getSignaturePublicKeyFromLeafIndex(group.tree, sender)
+  need(key, "an external commit without a path")
   need(await verifyFramedContentSignature(key, message.wireformat, content, auth, context, signature), "wrong signature of the commit")
 
   const proposals = content.commit.proposals.map((p) => {
@@ -172,18 +173,23 @@ export async function applyCommit(group: Group, data: Hex, chat: Hex): Promise<P
     added.push(node)
   }
 
-  const pathKeys = [path.leafNode, ...path.nodes].map((node) => node.hpkePublicKey)
+  const pathKeys = path ? [path.leafNode, ...path.nodes].map((node) => node.hpkePublicKey) : []
   pathKeys.forEach((pathKey) => checkKey(pathKey, context))
   need(distinct([...keysOf(tree), ...pathKeys.map(hex)]), "an encryption key is used twice")
-  if (sender === undefined) {
-    const [grown, node] = trees.addLeafNode(tree, path.leafNode)
-    tree = grown
-    sender = nodeToLeafIndex(node)
+  need(path || (adds.length > 0 && removes.length === 0), "no path")
+  if (path) {
+    if (sender === undefined) {
+      const [grown, node] = trees.addLeafNode(tree, path.leafNode)
+      tree = grown
+      sender = nodeToLeafIndex(node)
+    }
+    const owner = await checkLeaf(path.leafNode, sender, context, chat)
+    need(external || owners.get(sender)?.device === owner.device, "the leaf is replaced by another device's")
+    owners.set(sender, owner)
+    tree = await mergePath(tree, sender, path, added, external)
   }
-  const committer = await checkLeaf(path.leafNode, sender, context, chat)
-  need(external || owners.get(sender)?.device === committer.device, "the leaf is replaced by another device's")
-  owners.set(sender, committer)
-  tree = await mergePath(tree, sender, path, added, external)
+  const committer = sender === undefined ? undefined : owners.get(sender)
+  need(committer, "the sender has no leaf")
   need(distinct(tree.flatMap((n) => (n?.nodeType === "leaf" ? [hex(n.leaf.signaturePublicKey)] : []))), "a signature key is used twice")
 
   const interim = await createInterimHash(context.confirmedTranscriptHash, group.tag, hash)
@@ -192,7 +198,7 @@ export async function applyCommit(group: Group, data: Hex, chat: Hex): Promise<P
   return {
     next: { context: next, tree, tag: auth.confirmationTag, owners },
     external, committer, adds, removes,
-    leafKey: hex(path.leafNode.signaturePublicKey),
+    ...(path && { leafKey: hex(path.leafNode.signaturePublicKey) }),
     authenticatedData: hex(content.authenticatedData),
   }
 }

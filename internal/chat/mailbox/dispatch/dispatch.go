@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// maxDispatchesPerLetter bounds the trial decryptions that one letter costs each reader.
+	// maxDispatchesPerLetter bounds the annexes that hold up one letter, and the decryptions that one costs its reader.
 	maxDispatchesPerLetter = 16
 	// maxReceived bounds the decrypted dispatches that wait for the caller. Later ones are dropped.
 	maxReceived = 256
@@ -201,11 +201,11 @@ func (q *Queue) DueAt() (at int64) {
 }
 
 // Seal encrypts the queued dispatches (frames for a single device), as many as fit into one post to the
-// relays. It also returns the obligation of each, for Posted.
-func (q *Queue) Seal(maxBytes int) (sealed [][]byte, owed []inventory.Obligation) {
+// relays, and passes them to add. It returns the obligation of each, for Posted.
+func (q *Queue) Seal(maxBytes int, add func(to demes.DeviceID, sealed []byte)) (owed []inventory.Obligation) {
 	size := 0
 	for _, key := range slices.SortedFunc(maps.Keys(q.queued), inventory.Key.Compare) {
-		if len(sealed) == maxDispatchesPerLetter || size > maxBytes {
+		if len(owed) == maxDispatchesPerLetter || size > maxBytes {
 			break
 		}
 		if !q.needsPosting(key) {
@@ -220,11 +220,11 @@ func (q *Queue) Seal(maxBytes int) (sealed [][]byte, owed []inventory.Obligation
 		owed = append(owed, o) // also if the key is invalid: a retry would fail too
 		one, err := encryptDispatch(q.facts.State().Group, leaf, q.facts.ChatID(), q.facts.Self(), &wire.Dispatch{Frame: d.Frame, NotAfterMs: int64(o.Ends)})
 		if err == nil {
-			sealed = append(sealed, one)
+			add(d.To, one)
 			size += len(one)
 		}
 	}
-	return sealed, owed
+	return owed
 }
 
 // Posted records until when a relay holds what Seal has returned. It also deletes the obligations that have ended, and

@@ -15,8 +15,8 @@ func queueOf(d *sessiontest.Device) *Queue {
 	return NewQueue(d.Facts, d.Roster, &inventory.Table{}, Owner{Persist: func() {}, Reschedule: func() {}, IsCutOff: func(demes.DeviceID) bool { return false }})
 }
 
-func post(q *Queue) [][]byte {
-	sealed, records := q.Seal(1 << 20)
+func post(q *Queue) (sealed [][]byte) {
+	records := q.Seal(1<<20, func(_ demes.DeviceID, one []byte) { sealed = append(sealed, one) })
 	q.Posted(records, q.now()+session.LetterTTL)
 	return sealed
 }

@@ -216,16 +216,16 @@ func (b *Boxes) post(one *Guest, reply *wire.JoinAnswer) (size int) {
 	if me := b.facts.State().Members[b.facts.Self()]; me != nil && len(one.Letter.GetBelievesAccounts()) > 0 {
 		reply.Cert = me.Cert
 	}
-	raw := one.Seal(b.facts.Config().Key, reply)
-	if raw == nil {
+	response, isSealed := one.Seal(b.facts.Config().Key, reply)
+	if !isSealed {
 		return 0
 	}
 	relays := b.relaysVersion()
-	one.isPosting = b.owner.Post(one.Box, raw, func() {
+	one.isPosting = b.owner.Post(one.Device, one.Box, response, func() {
 		b.recordRelays(one.Device, relays)
-		b.Step(raw, one.Box, timing.Wall(b.facts.Now().Wall))
+		b.Step(response.Label, one.Box, timing.Wall(b.facts.Now().Wall))
 	})
-	return len(raw)
+	return len(response.Whole)
 }
 
 // voters returns the members of the chat's council, with their names.

@@ -140,13 +140,22 @@ func (in *Inbox) Open() (all []*Guest) {
 	return all
 }
 
-// Seal returns the signed letter that answers the request, with the reply encrypted to the request's key. It returns
-// nil if that key cannot be used.
-func (one *Guest) Seal(key ed25519.PrivateKey, reply *wire.JoinAnswer) []byte {
+// Response is the answer to a request, as two signed letters.
+type Response struct {
+	Whole []byte // for the guest's annex
+	Label []byte // for the box of the request, where it tells the members and the server that the guest is answered
+}
+
+// Seal returns the response with a reply that is encrypted to the request's key. It returns false if that key cannot
+// be used.
+func (one *Guest) Seal(key ed25519.PrivateKey, reply *wire.JoinAnswer) (Response, bool) {
 	sealed, err := wire.Enclose(one.Letter.GetAsk().GetKey(), reply)
 	if err != nil {
-		return nil
+		return Response{}, false
 	}
 	isWaiting := reply.GetState() == wire.JoinAnswer_WAITING
-	return wire.SealLetter(key, &wire.LetterBody{Chat: one.Letter.GetChat(), Number: one.Letter.GetNumber(), More: isWaiting, Enclosures: []*wire.Enclosure{sealed}})
+	letterWith := func(x *wire.Enclosure) []byte {
+		return wire.SealLetter(key, &wire.LetterBody{Chat: one.Letter.GetChat(), Number: one.Letter.GetNumber(), More: isWaiting, Enclosures: []*wire.Enclosure{x}})
+	}
+	return Response{Whole: letterWith(sealed), Label: letterWith(sealed.Label())}, true
 }

@@ -23,7 +23,7 @@ func TestARequestThatTheChatDropsIsRetriedForSomeMinutes(t *testing.T) {
 		submitted = append(submitted, b.now()-began)
 		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 	}
-	b.owner.Post = func(_ demes.Hash, _ []byte, onPosted func()) func() bool {
+	b.owner.Post = func(_ demes.DeviceID, _ demes.Hash, _ Response, onPosted func()) func() bool {
 		onPosted()
 		return nil
 	}

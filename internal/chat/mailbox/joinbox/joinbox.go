@@ -66,8 +66,8 @@ type Owner struct {
 	HandleJoin func(demes.DeviceID, *wire.JoinAsk) *wire.JoinAnswer
 	// Welcomed is told of each welcome: the ask in the request, the index of the base, and the welcome's size.
 	Welcomed func(guest demes.DeviceID, ask *wire.EnclosureAsk, index uint64, size int)
-	// Post queues a letter for a box. The result reports whether it is still queued.
-	Post func(box demes.Hash, raw []byte, onPosted func()) (isQueued func() bool)
+	// Post queues the response to a guest who has asked in a box. The result reports whether it is still queued.
+	Post func(guest demes.DeviceID, box demes.Hash, response Response, onPosted func()) (isQueued func() bool)
 }
 
 // New returns the list of boxes that stored describes.
