@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/prekeys"
 	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/push"
 	"github.com/demes-chat/demes/internal/chat/receipts"
@@ -67,6 +68,7 @@ type Chat struct {
 	mailRaft    *mailraft.Raft
 	mailbox     *mailbox.Mailbox
 	servers     *server.Offers
+	prekeys     *prekeys.Exchange
 	announcer   *server.Announcer
 	pushes      *push.Pushes
 	pushMemos   *push.Memos
@@ -126,6 +128,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	})
 	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)
 	c.pushes = push.NewPushes(c.facts, c.roster, c.peers, c.out)
+	c.prekeys = prekeys.New(c.facts, c.roster, c.peers, c.out)
 	c.pushMemos = push.NewMemos(c.facts, c.roster, c.peers, c.out, c.servers, c.mailbox)
 	c.announcer = server.NewAnnouncer(c.facts, c.roster, c.peers, c.pushes)
 	c.fanout = fanout.New(c.facts, c.peers, c.hosts, func(host demes.DeviceID, f *wire.Frame) error { return c.Step(c.facts.Now(), host, f) })
@@ -217,6 +220,9 @@ func (c *Chat) Mailbox() *mailbox.Mailbox { return c.mailbox }
 
 // Proofs returns the component that collects the voters' signatures of the log.
 func (c *Chat) Proofs() *proof.Proofs { return c.proofs }
+
+// Prekeys returns the component that exchanges prekeys with the chat's server.
+func (c *Chat) Prekeys() *prekeys.Exchange { return c.prekeys }
 
 // Servers returns the component that holds the offers of the chat's own servers.
 func (c *Chat) Servers() *server.Offers { return c.servers }

@@ -13,51 +13,8 @@ import (
 
 // Create creates a new chat that has not started yet, with this device as its founder and Raft leader.
 func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byte, addresses []string) (*Chat, error) {
-	c, e, err := signFound(cfg, now, title, name, nonce, addresses)
-	if err != nil {
-		return nil, err
-	}
-	return applyFound(c, now, e)
-}
-
-// Founding is a chat that has an id, but does not exist yet. It holds secrets, and must be used at most once.
-type Founding struct {
-	ID    demes.ChatID
-	Suite uint32
-	Event []byte       // the found event
-	Group []mls.Record // in epoch 0
-}
-
-// Prepare does the part of Create that decides the chat's id.
-func Prepare(cfg session.Config, now demes.Now, title, name string, nonce [16]byte, addresses []string) (Founding, error) {
-	c, e, err := signFound(cfg, now, title, name, nonce, addresses)
-	if err != nil {
-		return Founding{}, err
-	}
-	return Founding{e.Chat, uint32(c.facts.Config().Suite), wire.Marshal(wire.PutEvent(e)), c.keys.Group().Records()}, nil
-}
-
-// CreatePrepared does the rest.
-func CreatePrepared(cfg session.Config, now demes.Now, f Founding) (*Chat, error) {
-	cfg.Suite = mls.Suite(f.Suite)
-	c, raw := newChat(cfg, now, ledger.New(demes.ChatID{})), &wire.Event{}
-	if err := wire.Unmarshal(f.Event, raw); err != nil {
-		return nil, fmt.Errorf("read a prepared chat: %w", err)
-	}
-	e, err := wire.ReadEvent(raw)
-	if err == nil {
-		err = c.keys.AdoptGroup(f.Group)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read a prepared chat: %w", err)
-	}
-	return applyFound(c, now, e)
-}
-
-// signFound returns a chat that has only its MLS group, and its first event.
-func signFound(cfg session.Config, now demes.Now, title, name string, nonce [16]byte, addresses []string) (*Chat, *demes.Event, error) {
 	if title != "" && !wire.ValidTitle(title) || !wire.ValidName(name) {
-		return nil, nil, demes.ProblemOf(demes.CodeBadInput, "The title or the name cannot be used",
+		return nil, demes.ProblemOf(demes.CodeBadInput, "The title or the name cannot be used",
 			demes.Wordsf("A title has at most %d characters and a name 1 to %d, on one line.", demes.MaxTitle, demes.MaxName))
 	}
 	self := demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey))
@@ -67,14 +24,14 @@ func signFound(cfg session.Config, now demes.Now, title, name string, nonce [16]
 	c := newChat(cfg, now, ledger.New(demes.ChatID{}))
 	info, err := c.keys.CreateGroup(cfg.Suite, nonce[:])
 	if err != nil {
-		return nil, nil, fmt.Errorf("found chat: %w", err)
+		return nil, fmt.Errorf("found chat: %w", err)
 	}
 	payload := wire.Marshal(&wire.Found{
 		Format: ledger.Format, Title: title, Suite: uint32(cfg.Suite), Cert: cfg.Cert, Name: name, Nonce: nonce[:], Mls: info, Addresses: addresses,
 	})
-	return c, wire.Seal(cfg.Key, wire.Draft{
+	return applyFound(c, now, wire.Seal(cfg.Key, wire.Draft{
 		ID: demes.EventID{Device: self, Seq: 1}, Kind: demes.KindFound, Lamport: 1, SentAt: now.Wall, Payload: payload,
-	}), nil
+	}))
 }
 
 // applyFound begins a chat's log with its first event.

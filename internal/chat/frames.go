@@ -188,17 +188,18 @@ var frameKinds = map[reflect.Type]frameKind{
 		}
 		return err
 	}},
+	reflect.TypeFor[*wire.Frame_Prekeys](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.prekeys.Step(from, f.GetPrekeys())
+	}},
 
 	// The node handles these frames, and never passes them to a chat.
-	reflect.TypeFor[*wire.Frame_Realtime]():     {},
-	reflect.TypeFor[*wire.Frame_Hint]():         {},
-	reflect.TypeFor[*wire.Frame_Offer]():        {},
-	reflect.TypeFor[*wire.Frame_Vacancy]():      {},
-	reflect.TypeFor[*wire.Frame_Prepared]():     {},
-	reflect.TypeFor[*wire.Frame_PreparedJoin](): {},
-	reflect.TypeFor[*wire.Frame_Ways]():         {},
-	reflect.TypeFor[*wire.Frame_AccountSync]():  {},
-	reflect.TypeFor[*wire.Frame_Call]():         {},
+	reflect.TypeFor[*wire.Frame_Realtime]():    {},
+	reflect.TypeFor[*wire.Frame_Hint]():        {},
+	reflect.TypeFor[*wire.Frame_Offer]():       {},
+	reflect.TypeFor[*wire.Frame_Vacancy]():     {},
+	reflect.TypeFor[*wire.Frame_Ways]():        {},
+	reflect.TypeFor[*wire.Frame_AccountSync](): {},
+	reflect.TypeFor[*wire.Frame_Call]():        {},
 }
 
 // kindOf returns the handler and the send and receive rules for frame f. The handler is nil for an unknown frame

@@ -137,6 +137,7 @@ func (c *Chat) readValues(values journal.Values) error {
 	c.retention.restore(values)
 	c.elections.Restore(values)
 	c.servers.Restore(values)
+	c.prekeys.Restore(values)
 	c.pushes.Restore(values)
 	c.pushMemos.Restore(values)
 	c.outbox.ReadMarks().RestoreRead(values)

@@ -35,7 +35,11 @@ func bearerOf(checker wire.Checker, chat *demes.ChatID, leaf *mls.LeafNode, grou
 	if leaf.Credential.Type != mls.CredentialBasic {
 		return wire.Bearer{}, fmt.Errorf("credential of type %d: %w", leaf.Credential.Type, wire.ErrInvalid)
 	}
-	return checker.OpenCredential(leaf.Credential.Identity, leaf.SignatureKey, chat[:], groupID)
+	scopes := [][]byte{chat[:], groupID}
+	if leaf.Source == mls.SourceKeyPackage {
+		scopes = append(scopes, []byte(wire.PrekeyScope))
+	}
+	return checker.OpenCredential(leaf.Credential.Identity, leaf.SignatureKey, scopes...)
 }
 
 // LeafDevice returns the device that an MLS leaf belongs to, or the zero id if leaf is nil. It does not verify the

@@ -25,6 +25,9 @@ func (s *State) addMember(author *Member, request *wire.JoinRequest, p *proposal
 		Device: device, Account: account, Cert: body.GetCert(), Name: body.GetName(), Role: s.roleOfAccount(account),
 		SinceIndex: s.Head.Index, SinceMs: s.LogMs, SinceEpoch: s.Epoch + 1, Addresses: body.GetAddresses(),
 	}
+	if body.GetPrekey() {
+		member.Addresses = wire.RequestAddresses(body.GetAddresses(), author.Account)
+	}
 	if key, invited := wire.Bytes32(body.GetInviteKey()); invited {
 		s.grantHistory(member, s.Invites[key])
 		s.Invites[key].spendApproval(body)
@@ -107,6 +110,8 @@ func (s *State) CheckJoin(author demes.DeviceID, body *wire.JoinBody, device dem
 		}
 	}
 	switch {
+	case body.GetPrekey() && !s.mayUsePrekey(author, body, device):
+		return VoidRight
 	case len(body.GetInviteKey()) > 0:
 		return s.checkInvite(body)
 	case body.GetNotAfterMs() < s.LogMs:

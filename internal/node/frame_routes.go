@@ -93,12 +93,7 @@ var routes = map[string]route{
 	"Frame.offer": {dispatched: func(p *router, c *chat.Chat, from demes.DeviceID, f *wire.Frame) {
 		p.invitee.QueueOffer(c, from, f.GetOffer())
 	}},
-	"Frame.prepared": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
-		p.preparer.QueueList(from, f.GetPrepared())
-	}},
-	"Frame.prepared_join": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
-		p.preparer.QueueAnswer(from, f.GetPreparedJoin())
-	}},
+	"Frame.prekeys": {notMailed: "it goes to a server, which reads no letters; without it, a new chat takes more visits"},
 	"Frame.vacancy": {dispatched: func(p *router, _ *chat.Chat, from demes.DeviceID, f *wire.Frame) {
 		p.vacancies.QueueVacancy(from, f.GetVacancy())
 	}},
@@ -147,7 +142,6 @@ type router struct {
 
 	calls     *ops.CallOps
 	invitee   *admission.Invitee
-	preparer  *admission.Preparer
 	vacancies *account.Vacancies
 	document  *account.Document
 

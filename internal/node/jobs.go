@@ -25,11 +25,11 @@ func (n *Node) startRounds() {
 }
 
 // handleMailed handles the frames that letters have brought. The documents come first, since a block in one refuses an
-// offer. The prepared chats follow the offers, since their review may evict a secret that an offer needs.
+// offer. The prekeys follow the offers, since their review may erase a secret that an offer needs.
 func (n *Node) handleMailed(ctx context.Context) (isDone bool) {
 	hasDocuments := n.document.MergeMailed(ctx)
 	hasOffers := n.invitee.AcceptMailedOffers(ctx)
-	n.preparer.Review(ctx)
+	n.prekeys.Review(ctx)
 	hasVacancies := n.vacancies.TakeMailedVacancies()
 	return hasDocuments && hasOffers && hasVacancies
 }

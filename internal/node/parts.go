@@ -14,11 +14,11 @@ func (n *Node) partsOf(r *runner.Runner) []runner.Part {
 	return []runner.Part{
 		n.ChatOps.Part(r), n.MessageOps.Part(r), n.CallOps.Part(r),
 		n.Service.Part(r),
-		n.Founder.Part(r), n.door.Part(r),
+		n.Founder.Part(r), n.door.Part(r), n.prekeys.Part(r),
 		n.Self.Part(r), n.ownChats.Part(r), n.document.Part(r),
 		&router{
 			r: r, network: n.transport, links: n.links, rounds: n.rounds, realtime: &n.realtime, calls: n.CallOps,
-			invitee: n.invitee, preparer: n.preparer, vacancies: n.vacancies, document: n.document,
+			invitee: n.invitee, vacancies: n.vacancies, document: n.document,
 		},
 		&mailPart{courier: n.mail.Courier(r.ID, r.Submit, n.drive), now: n.now},
 		&pushPart{waking: n.waking, feed: r.Feed},

@@ -271,7 +271,7 @@ func TestTheGateIsTriedWithEveryKind(t *testing.T) {
 		// They keep the chat running. What they carry is opened like any other content.
 		"Frame": "chat line raft events settled have fetch suspicion lines continue_ask latency status goodbye handover handover_ask marks appended " +
 			"keys_ask keys_info rejoin judge reveal_ask revealed head knock deletions_ask deletions power power_heard forward forwarded desk news " +
-			"prepared prepared_join " + // count only in a letter; package modeltest tries them with a blocked person
+			"prekeys " + // only between a member and a server; package modeltest tries them with a blocked person
 			"offer vacancy " + // count only in a letter; package featuretest tries them from a blocked person
 			"account_sync " + // counts only in a letter from another device of the user
 			"ways " + // counts only in a letter, and has only addresses

@@ -133,7 +133,7 @@ func (n *Node) start(stored *resumeState) {
 	})
 	n.joins = join.New(join.Config{
 		Profile: n.me, Returns: n.returns, Revoked: n.revocations, Consent: n.consent, Store: n.store, Restored: n.cfg.Restored,
-		Chats: chats, ChatConfig: n.chatConfig(), Network: n.transport, Mail: n.mail, GuestMemo: n.waking.GuestMemo, PreparedKeys: n.preparer.Requests().KeysFor,
+		Chats: chats, ChatConfig: n.chatConfig(), Network: n.transport, Mail: n.mail, GuestMemo: n.waking.GuestMemo, PrekeyFor: n.prekeyRing.KeysFor,
 		Publish: n.hub.Publish, Now: n.now, Log: n.log, Keeper: n.keeper, Browser: n.cfg.Browser, Server: n.cfg.Server,
 	}, stored.returning)
 	n.startedJoins.Store(n.joins)

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"context"
 	crand "crypto/rand"
 	"fmt"
 	"math/rand/v2"
@@ -18,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/ops"
+	"github.com/demes-chat/demes/internal/node/prekey"
 	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/push/wake"
@@ -110,11 +110,23 @@ func (n *Node) openAdmission() (err error) {
 	relays := admission.NewRelayChooser(admission.RelayChooserConfig{
 		Chats: n.chats, Directory: n.directory, Links: n.links, Mail: n.mail, Addresses: n.transport.advertised,
 	})
+	n.prekeyRing, err = prekey.Open(prekey.Config{
+		Store: n.store, Self: n.me.Device, IsCopy: n.cfg.Restored, IsBrowser: n.cfg.Browser, Chat: n.chatConfig, Name: n.me.Name, Now: n.now,
+	})
+	if err != nil {
+		return fmt.Errorf("open the prekeys: %w", err)
+	}
+	n.prekeys = admission.NewPrekeys(admission.PrekeysConfig{
+		IsKeeper: n.keeper, Ring: n.prekeyRing, Chats: n.chats, Directory: n.directory, Rounds: n.rounds, Log: n.log,
+	})
 	offerer := admission.NewOfferer(admission.OffererConfig{
 		Chats: n.chats, Directory: n.directory, Network: n.transport, Links: n.links, Mail: n.mail, Inviter: n.Inviter, Relays: relays,
-		ServerRequests: n.serverRequests,
+		Prekeys: n.prekeys, ServerRequests: n.serverRequests,
 	})
-	n.offers, err = invites.OpenOffers(invites.Config{Values: n.store, Chats: offerer, IsBlocked: n.consent.IsBlocked, Sleeps: n.directory.SleepCheck, Now: n.now, Log: n.log})
+	n.offers, err = invites.OpenOffers(invites.Config{
+		Values: n.store, Chats: offerer, IsBlocked: n.consent.IsBlocked, Sleeps: n.directory.SleepCheck,
+		Hurry: func() { n.rounds.Request() }, Now: n.now, Log: n.log,
+	})
 	if err != nil {
 		return fmt.Errorf("open offers: %w", err)
 	}
@@ -125,19 +137,10 @@ func (n *Node) openAdmission() (err error) {
 	n.door = admission.NewDoor(admission.DoorConfig{
 		Me: n.me, Store: n.store, Chats: n.chats, ChatOps: n.ChatOps, Inviter: n.Inviter, DeviceUpdates: n.deviceUpdates,
 	})
-	n.preparer, err = admission.OpenPreparer(admission.PreparerConfig{
-		Me: n.me, IsKeeper: n.keeper, IsCopy: n.cfg.Restored, Consent: n.consent, Revocations: n.revocations, Store: n.store, Chats: n.chats,
-		Directory: n.directory, Joins: n.startedJoins.Load, ChatConfig: n.chatConfig, Addresses: n.transport.advertised, Now: n.now,
-		Log: n.log,
-	})
-	if err != nil {
-		return fmt.Errorf("open prepared chats: %w", err)
-	}
 	n.Founder, err = admission.OpenFounder(admission.FounderConfig{
 		Me: n.me, Consent: n.consent, Store: n.store, Chats: n.chats, Directory: n.directory, Rounds: n.rounds, ChatOps: n.ChatOps,
-		MessageOps: n.MessageOps, Inviter: n.Inviter, Offerer: offerer, Relays: relays, Invitee: n.invitee, Preparer: n.preparer,
+		MessageOps: n.MessageOps, Inviter: n.Inviter, Offerer: offerer, Relays: relays, Invitee: n.invitee, Prekeys: n.prekeys,
 		Offers: n.offers, ServerRequests: n.serverRequests, Joins: n.startedJoins.Load, ChatConfig: n.chatConfig, Now: n.now, Log: n.log,
-		AnnounceName: func(ctx context.Context, id demes.ChatID) error { return n.AnnounceNameIn(ctx, id) },
 	})
 	if err != nil {
 		return fmt.Errorf("open unfinished foundings: %w", err)

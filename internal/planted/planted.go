@@ -79,6 +79,7 @@ const (
 	Discreet                            // M3: letters carry no revocations
 	Curt                                // M4: a request is served for a month only
 	Echoing                             // M5: the inventory ignores what other members have posted
+	Eager                               // M5: each member who reads a mailed join request commits at once
 	Disjointed                          // M1: a reader joins only those parts of an order that one member has posted
 	Drowsy                              // M2: a host that wakes discards the orders of those who have replaced it
 )

@@ -19,7 +19,7 @@ type Offers struct {
 	Prepared      []string
 }
 
-// A prepared chat admits people who have not heard of it, and who may have blocked the user. They are shown as invited,
+// A prekey admits people who have not heard of it, and who may have blocked the user. They are shown as invited,
 // without a line about their join, until they give a sign of life.
 
 // addInvited sets the people who are invited by name, and takes those who are admitted in advance out of the members.
@@ -55,7 +55,7 @@ func addInvitedByOthers(c *chat.Chat, v *demes.ChatView) {
 	}
 }
 
-// unarrivedOf returns the accounts of a prepared chat from which nothing has come.
+// unarrivedOf returns the accounts that were admitted by prekeys, and from which nothing has come.
 func unarrivedOf(c *chat.Chat, offers Offers) []string {
 	return slices.DeleteFunc(slices.Clone(offers.Prepared), func(account string) bool {
 		for d, m := range c.Facts().State().Members {

@@ -598,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172, 0}
+	return file_demes_proto_rawDescGZIP(), []int{171, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -648,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176, 0}
+	return file_demes_proto_rawDescGZIP(), []int{175, 0}
 }
 
 type Sleep_Minder int32
@@ -697,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177, 0}
+	return file_demes_proto_rawDescGZIP(), []int{176, 0}
 }
 
 // Why there are no timings, or not all.
@@ -762,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188, 0}
+	return file_demes_proto_rawDescGZIP(), []int{187, 0}
 }
 
 type Event struct {
@@ -3617,6 +3617,8 @@ type JoinRequest struct {
 	Body            []byte                 `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"` // JoinBody
 	DeviceSignature []byte                 `protobuf:"bytes,2,opt,name=device_signature,json=deviceSignature,proto3" json:"device_signature,omitempty"`
 	InviteSignature []byte                 `protobuf:"bytes,3,opt,name=invite_signature,json=inviteSignature,proto3" json:"invite_signature,omitempty"` // empty for a knock
+	Chat            []byte                 `protobuf:"bytes,4,opt,name=chat,proto3" json:"chat,omitempty"`                                              // only with a prekey, whose body has neither this
+	InviteKey       []byte                 `protobuf:"bytes,5,opt,name=invite_key,json=inviteKey,proto3" json:"invite_key,omitempty"`                   // nor this
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -3672,6 +3674,20 @@ func (x *JoinRequest) GetInviteSignature() []byte {
 	return nil
 }
 
+func (x *JoinRequest) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *JoinRequest) GetInviteKey() []byte {
+	if x != nil {
+		return x.InviteKey
+	}
+	return nil
+}
+
 type JoinBody struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Chat           []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
@@ -3684,6 +3700,7 @@ type JoinBody struct {
 	Addresses      []string               `protobuf:"bytes,8,rep,name=addresses,proto3" json:"addresses,omitempty"`
 	Replaces       []byte                 `protobuf:"bytes,9,opt,name=replaces,proto3" json:"replaces,omitempty"` // a device of the same account that this one replaces
 	Rules          uint32                 `protobuf:"varint,10,opt,name=rules,proto3" json:"rules,omitempty"`     // the newest rules of the log that the device knows; 0: the base rules
+	Prekey         bool                   `protobuf:"varint,11,opt,name=prekey,proto3" json:"prekey,omitempty"`   // it is for any chat that a founder offers (spec/members.md#prekeys)
 	Keeper         bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`   // the device wants to be a keeper: it has no key package
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -3787,6 +3804,13 @@ func (x *JoinBody) GetRules() uint32 {
 		return x.Rules
 	}
 	return 0
+}
+
+func (x *JoinBody) GetPrekey() bool {
+	if x != nil {
+		return x.Prekey
+	}
+	return false
 }
 
 func (x *JoinBody) GetKeeper() bool {
@@ -7166,8 +7190,7 @@ type Frame struct {
 	//	*Frame_AccountSync
 	//	*Frame_Vacancy
 	//	*Frame_Server
-	//	*Frame_Prepared
-	//	*Frame_PreparedJoin
+	//	*Frame_Prekeys
 	//	*Frame_Forward
 	//	*Frame_Forwarded
 	//	*Frame_Hint
@@ -7552,19 +7575,10 @@ func (x *Frame) GetServer() *ServerOffer {
 	return nil
 }
 
-func (x *Frame) GetPrepared() *Prepared {
+func (x *Frame) GetPrekeys() *Prekeys {
 	if x != nil {
-		if x, ok := x.Kind.(*Frame_Prepared); ok {
-			return x.Prepared
-		}
-	}
-	return nil
-}
-
-func (x *Frame) GetPreparedJoin() *PreparedJoin {
-	if x != nil {
-		if x, ok := x.Kind.(*Frame_PreparedJoin); ok {
-			return x.PreparedJoin
+		if x, ok := x.Kind.(*Frame_Prekeys); ok {
+			return x.Prekeys
 		}
 	}
 	return nil
@@ -7752,12 +7766,8 @@ type Frame_Server struct {
 	Server *ServerOffer `protobuf:"bytes,85,opt,name=server,proto3,oneof"` // from a keeper
 }
 
-type Frame_Prepared struct {
-	Prepared *Prepared `protobuf:"bytes,86,opt,name=prepared,proto3,oneof"` // only in a Dispatch: chats that the sender has prepared
-}
-
-type Frame_PreparedJoin struct {
-	PreparedJoin *PreparedJoin `protobuf:"bytes,87,opt,name=prepared_join,json=preparedJoin,proto3,oneof"` // only in a Dispatch: the answer
+type Frame_Prekeys struct {
+	Prekeys *Prekeys `protobuf:"bytes,88,opt,name=prekeys,proto3,oneof"` // between a member and its server
 }
 
 type Frame_Forward struct {
@@ -7844,9 +7854,7 @@ func (*Frame_Vacancy) isFrame_Kind() {}
 
 func (*Frame_Server) isFrame_Kind() {}
 
-func (*Frame_Prepared) isFrame_Kind() {}
-
-func (*Frame_PreparedJoin) isFrame_Kind() {}
+func (*Frame_Prekeys) isFrame_Kind() {}
 
 func (*Frame_Forward) isFrame_Kind() {}
 
@@ -13476,28 +13484,31 @@ func (x *Dispatch) GetNotAfterMs() int64 {
 	return 0
 }
 
-// Prepared lists the sender's prepared chats that the receiver has not answered (spec/members.md#prepared-chats).
-type Prepared struct {
+// Prekeys is a member's request to its server, and the answer (spec/members.md#prekeys). It retires Prepared and
+// PreparedJoin.
+type Prekeys struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Links         []*Link                `protobuf:"bytes,1,rep,name=links,proto3" json:"links,omitempty"` // without account and contacts
+	Version       []byte                 `protobuf:"bytes,1,opt,name=version,proto3" json:"version,omitempty"` // in an answer: the SHA-256 of the member's prekey that the server has
+	Devices       [][]byte               `protobuf:"bytes,2,rep,name=devices,proto3" json:"devices,omitempty"` // whose prekeys the member wants; an answer repeats them
+	Letters       [][]byte               `protobuf:"bytes,3,rep,name=letters,proto3" json:"letters,omitempty"` // the member's own prekey; in an answer, those of the devices that have one
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Prepared) Reset() {
-	*x = Prepared{}
+func (x *Prekeys) Reset() {
+	*x = Prekeys{}
 	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Prepared) String() string {
+func (x *Prekeys) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Prepared) ProtoMessage() {}
+func (*Prekeys) ProtoMessage() {}
 
-func (x *Prepared) ProtoReflect() protoreflect.Message {
+func (x *Prekeys) ProtoReflect() protoreflect.Message {
 	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -13509,67 +13520,28 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
-func (*Prepared) Descriptor() ([]byte, []int) {
+// Deprecated: Use Prekeys.ProtoReflect.Descriptor instead.
+func (*Prekeys) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
-func (x *Prepared) GetLinks() []*Link {
+func (x *Prekeys) GetVersion() []byte {
 	if x != nil {
-		return x.Links
+		return x.Version
 	}
 	return nil
 }
 
-// PreparedJoin asks in advance to join a prepared chat.
-type PreparedJoin struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
-	Letter        []byte                 `protobuf:"bytes,2,opt,name=letter,proto3" json:"letter,omitempty"` // a Letter with a join; empty: the sender will not join
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *PreparedJoin) Reset() {
-	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[157]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *PreparedJoin) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*PreparedJoin) ProtoMessage() {}
-
-func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+func (x *Prekeys) GetDevices() [][]byte {
 	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
-func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
-}
-
-func (x *PreparedJoin) GetChat() []byte {
-	if x != nil {
-		return x.Chat
+		return x.Devices
 	}
 	return nil
 }
 
-func (x *PreparedJoin) GetLetter() []byte {
+func (x *Prekeys) GetLetters() [][]byte {
 	if x != nil {
-		return x.Letter
+		return x.Letters
 	}
 	return nil
 }
@@ -13586,7 +13558,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13598,7 +13570,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13611,7 +13583,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *AccountSync) GetParts() []*AccountSync_Part {
@@ -13645,7 +13617,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13657,7 +13629,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13670,7 +13642,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13742,7 +13714,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13754,7 +13726,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13767,7 +13739,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13812,7 +13784,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13824,7 +13796,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13837,7 +13809,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13886,7 +13858,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13898,7 +13870,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13911,7 +13883,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13941,7 +13913,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13953,7 +13925,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13966,7 +13938,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -14010,7 +13982,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14022,7 +13994,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14035,7 +14007,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -14089,7 +14061,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14101,7 +14073,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14114,7 +14086,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -14173,7 +14145,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14185,7 +14157,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14198,7 +14170,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -14265,7 +14237,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14277,7 +14249,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14290,7 +14262,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -14401,7 +14373,7 @@ type Advert struct {
 
 func (x *Advert) Reset() {
 	*x = Advert{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14413,7 +14385,7 @@ func (x *Advert) String() string {
 func (*Advert) ProtoMessage() {}
 
 func (x *Advert) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14426,7 +14398,7 @@ func (x *Advert) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Advert.ProtoReflect.Descriptor instead.
 func (*Advert) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Advert) GetChat() []byte {
@@ -14539,7 +14511,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14551,7 +14523,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14564,7 +14536,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14602,7 +14574,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14614,7 +14586,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14627,7 +14599,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14685,7 +14657,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14697,7 +14669,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14710,7 +14682,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14765,7 +14737,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14777,7 +14749,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14790,7 +14762,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14944,7 +14916,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14956,7 +14928,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14969,7 +14941,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -15003,7 +14975,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15015,7 +14987,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15028,7 +15000,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -15112,7 +15084,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15124,7 +15096,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15137,7 +15109,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -15228,7 +15200,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15240,7 +15212,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15253,7 +15225,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -15335,7 +15307,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15347,7 +15319,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15360,7 +15332,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15473,7 +15445,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15485,7 +15457,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15498,7 +15470,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15582,7 +15554,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15594,7 +15566,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15607,7 +15579,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15634,7 +15606,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15646,7 +15618,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15659,7 +15631,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15686,7 +15658,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15698,7 +15670,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15711,7 +15683,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15734,7 +15706,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15746,7 +15718,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15759,7 +15731,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15801,7 +15773,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15813,7 +15785,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15826,7 +15798,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15855,7 +15827,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15867,7 +15839,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15880,7 +15852,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15916,7 +15888,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15928,7 +15900,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15941,7 +15913,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15980,7 +15952,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15992,7 +15964,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16005,7 +15977,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -16069,7 +16041,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16081,7 +16053,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16094,7 +16066,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -16124,7 +16096,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16136,7 +16108,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16149,7 +16121,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -16198,7 +16170,7 @@ type JourneyTiming struct {
 
 func (x *JourneyTiming) Reset() {
 	*x = JourneyTiming{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16210,7 +16182,7 @@ func (x *JourneyTiming) String() string {
 func (*JourneyTiming) ProtoMessage() {}
 
 func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16223,7 +16195,7 @@ func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyTiming.ProtoReflect.Descriptor instead.
 func (*JourneyTiming) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *JourneyTiming) GetWhat() uint32 {
@@ -16258,7 +16230,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16270,7 +16242,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16283,7 +16255,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -16311,7 +16283,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16323,7 +16295,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16336,7 +16308,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{191}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -16356,7 +16328,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16368,7 +16340,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16381,7 +16353,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{192}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -16409,7 +16381,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16421,7 +16393,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16434,7 +16406,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{193}
+	return file_demes_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16466,7 +16438,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16478,7 +16450,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16491,7 +16463,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{194}
+	return file_demes_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16554,13 +16526,14 @@ type Link struct {
 	Suite         uint32                 `protobuf:"varint,6,opt,name=suite,proto3" json:"suite,omitempty"`                         // of the chat; the joiner's key package must use it
 	ServerTag     string                 `protobuf:"bytes,7,opt,name=server_tag,json=serverTag,proto3" json:"server_tag,omitempty"` // only for a keeper: the chat's name at servers (spec/server.md#paths)
 	Private       bool                   `protobuf:"varint,8,opt,name=private,proto3" json:"private,omitempty"`                     // only in an offer: the chat is private (spec/members.md#offers)
+	Prekeys       [][]byte               `protobuf:"bytes,16,rep,name=prekeys,proto3" json:"prekeys,omitempty"`                     // only in an offer: the ids of the prekeys with which the person is admitted
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16572,7 +16545,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16585,7 +16558,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{195}
+	return file_demes_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16644,6 +16617,13 @@ func (x *Link) GetPrivate() bool {
 	return false
 }
 
+func (x *Link) GetPrekeys() [][]byte {
+	if x != nil {
+		return x.Prekeys
+	}
+	return nil
+}
+
 // DeviceLink is the content of a device link.
 type DeviceLink struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -16658,7 +16638,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16670,7 +16650,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16683,7 +16663,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{196}
+	return file_demes_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16731,7 +16711,7 @@ type ImportOffer_Import struct {
 
 func (x *ImportOffer_Import) Reset() {
 	*x = ImportOffer_Import{}
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16743,7 +16723,7 @@ func (x *ImportOffer_Import) String() string {
 func (*ImportOffer_Import) ProtoMessage() {}
 
 func (x *ImportOffer_Import) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16787,7 +16767,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16799,7 +16779,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16871,7 +16851,7 @@ type MoveAnswer_Chat struct {
 
 func (x *MoveAnswer_Chat) Reset() {
 	*x = MoveAnswer_Chat{}
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16883,7 +16863,7 @@ func (x *MoveAnswer_Chat) String() string {
 func (*MoveAnswer_Chat) ProtoMessage() {}
 
 func (x *MoveAnswer_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16951,7 +16931,7 @@ type MoveManifest_Value struct {
 
 func (x *MoveManifest_Value) Reset() {
 	*x = MoveManifest_Value{}
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16963,7 +16943,7 @@ func (x *MoveManifest_Value) String() string {
 func (*MoveManifest_Value) ProtoMessage() {}
 
 func (x *MoveManifest_Value) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17004,7 +16984,7 @@ type Mentions_Name struct {
 
 func (x *Mentions_Name) Reset() {
 	*x = Mentions_Name{}
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17016,7 +16996,7 @@ func (x *Mentions_Name) String() string {
 func (*Mentions_Name) ProtoMessage() {}
 
 func (x *Mentions_Name) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17063,7 +17043,7 @@ type Excerpts_Reader struct {
 
 func (x *Excerpts_Reader) Reset() {
 	*x = Excerpts_Reader{}
-	mi := &file_demes_proto_msgTypes[202]
+	mi := &file_demes_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17075,7 +17055,7 @@ func (x *Excerpts_Reader) String() string {
 func (*Excerpts_Reader) ProtoMessage() {}
 
 func (x *Excerpts_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[202]
+	mi := &file_demes_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17118,7 +17098,7 @@ type PushMemo_Mention struct {
 
 func (x *PushMemo_Mention) Reset() {
 	*x = PushMemo_Mention{}
-	mi := &file_demes_proto_msgTypes[203]
+	mi := &file_demes_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17130,7 +17110,7 @@ func (x *PushMemo_Mention) String() string {
 func (*PushMemo_Mention) ProtoMessage() {}
 
 func (x *PushMemo_Mention) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[203]
+	mi := &file_demes_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17186,7 +17166,7 @@ type PushMemo_Mute struct {
 
 func (x *PushMemo_Mute) Reset() {
 	*x = PushMemo_Mute{}
-	mi := &file_demes_proto_msgTypes[204]
+	mi := &file_demes_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17198,7 +17178,7 @@ func (x *PushMemo_Mute) String() string {
 func (*PushMemo_Mute) ProtoMessage() {}
 
 func (x *PushMemo_Mute) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[204]
+	mi := &file_demes_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17246,7 +17226,7 @@ type AccountSync_Part struct {
 
 func (x *AccountSync_Part) Reset() {
 	*x = AccountSync_Part{}
-	mi := &file_demes_proto_msgTypes[205]
+	mi := &file_demes_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17258,7 +17238,7 @@ func (x *AccountSync_Part) String() string {
 func (*AccountSync_Part) ProtoMessage() {}
 
 func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[205]
+	mi := &file_demes_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17271,7 +17251,7 @@ func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync_Part.ProtoReflect.Descriptor instead.
 func (*AccountSync_Part) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158, 0}
+	return file_demes_proto_rawDescGZIP(), []int{157, 0}
 }
 
 func (x *AccountSync_Part) GetName() string {
@@ -17551,11 +17531,14 @@ const file_demes_proto_rawDesc = "" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\"?\n" +
 	"\aVoucher\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x02 \x01(\fR\tsignature\"w\n" +
+	"\tsignature\x18\x02 \x01(\fR\tsignature\"\xaa\x01\n" +
 	"\vJoinRequest\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12)\n" +
 	"\x10device_signature\x18\x02 \x01(\fR\x0fdeviceSignature\x12)\n" +
-	"\x10invite_signature\x18\x03 \x01(\fR\x0finviteSignature\"\xc5\x02\n" +
+	"\x10invite_signature\x18\x03 \x01(\fR\x0finviteSignature\x12\x12\n" +
+	"\x04chat\x18\x04 \x01(\fR\x04chat\x12\x1d\n" +
+	"\n" +
+	"invite_key\x18\x05 \x01(\fR\tinviteKey\"\xdd\x02\n" +
 	"\bJoinBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x1d\n" +
 	"\n" +
@@ -17570,6 +17553,7 @@ const file_demes_proto_rawDesc = "" +
 	"\breplaces\x18\t \x01(\fR\breplaces\x12\x14\n" +
 	"\x05rules\x18\n" +
 	" \x01(\rR\x05rules\x12\x16\n" +
+	"\x06prekey\x18\v \x01(\bR\x06prekey\x12\x16\n" +
 	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"U\n" +
 	"\aMessage\x12\x12\n" +
 	"\x04salt\x18\x01 \x01(\fR\x04salt\x12\x18\n" +
@@ -17859,7 +17843,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\x92\x10\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\xf5\x0f\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -17901,14 +17885,13 @@ const file_demes_proto_rawDesc = "" +
 	"\x04ways\x18R \x01(\v2\x0e.demes.v1.WaysH\x00R\x04ways\x12:\n" +
 	"\faccount_sync\x18S \x01(\v2\x15.demes.v1.AccountSyncH\x00R\vaccountSync\x12/\n" +
 	"\avacancy\x18T \x01(\v2\x13.demes.v1.AddedChatH\x00R\avacancy\x12/\n" +
-	"\x06server\x18U \x01(\v2\x15.demes.v1.ServerOfferH\x00R\x06server\x120\n" +
-	"\bprepared\x18V \x01(\v2\x12.demes.v1.PreparedH\x00R\bprepared\x12=\n" +
-	"\rprepared_join\x18W \x01(\v2\x16.demes.v1.PreparedJoinH\x00R\fpreparedJoin\x12-\n" +
+	"\x06server\x18U \x01(\v2\x15.demes.v1.ServerOfferH\x00R\x06server\x12-\n" +
+	"\aprekeys\x18X \x01(\v2\x11.demes.v1.PrekeysH\x00R\aprekeys\x12-\n" +
 	"\aforward\x18Z \x01(\v2\x11.demes.v1.ForwardH\x00R\aforward\x123\n" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kindJ\x04\b<\x10=\"\xc6\x04\n" +
+	"\x04kindJ\x04\b<\x10=J\x04\bV\x10WJ\x04\bW\x10XR\bpreparedR\rprepared_join\"\xc6\x04\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
@@ -18423,12 +18406,11 @@ const file_demes_proto_rawDesc = "" +
 	"\bDispatch\x12%\n" +
 	"\x05frame\x18\x01 \x01(\v2\x0f.demes.v1.FrameR\x05frame\x12 \n" +
 	"\fnot_after_ms\x18\x02 \x01(\x03R\n" +
-	"notAfterMs\"0\n" +
-	"\bPrepared\x12$\n" +
-	"\x05links\x18\x01 \x03(\v2\x0e.demes.v1.LinkR\x05links\":\n" +
-	"\fPreparedJoin\x12\x12\n" +
-	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
-	"\x06letter\x18\x02 \x01(\fR\x06letter\"\xaf\x01\n" +
+	"notAfterMs\"W\n" +
+	"\aPrekeys\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\fR\aversion\x12\x18\n" +
+	"\adevices\x18\x02 \x03(\fR\adevices\x12\x18\n" +
+	"\aletters\x18\x03 \x03(\fR\aletters\"\xaf\x01\n" +
 	"\vAccountSync\x120\n" +
 	"\x05parts\x18\x03 \x03(\v2\x1a.demes.v1.AccountSync.PartR\x05parts\x12\x10\n" +
 	"\x03key\x18\x04 \x01(\fR\x03key\x1aP\n" +
@@ -18719,7 +18701,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04size\x18\x03 \x01(\x04R\x04size\x12\x16\n" +
 	"\x06wanted\x18\x04 \x03(\rR\x06wanted\x12\x12\n" +
 	"\x04gone\x18\x05 \x03(\rR\x04gone\x12\x19\n" +
-	"\bsince_ms\x18\x06 \x01(\x03R\asinceMs\"\xec\x01\n" +
+	"\bsince_ms\x18\x06 \x01(\x03R\asinceMs\"\x86\x02\n" +
 	"\x04Link\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\fR\aaccount\x12\x16\n" +
@@ -18730,7 +18712,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x05suite\x18\x06 \x01(\rR\x05suite\x12\x1d\n" +
 	"\n" +
 	"server_tag\x18\a \x01(\tR\tserverTag\x12\x18\n" +
-	"\aprivate\x18\b \x01(\bR\aprivate\"\xa3\x01\n" +
+	"\aprivate\x18\b \x01(\bR\aprivate\x12\x18\n" +
+	"\aprekeys\x18\x10 \x03(\fR\aprekeys\"\xa3\x01\n" +
 	"\n" +
 	"DeviceLink\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\fR\aaccount\x12\x16\n" +
@@ -18753,7 +18736,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 206)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 205)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -18925,56 +18908,55 @@ var file_demes_proto_goTypes = []any{
 	(*CouncilLetter)(nil),      // 167: demes.v1.CouncilLetter
 	(*VoterState)(nil),         // 168: demes.v1.VoterState
 	(*Dispatch)(nil),           // 169: demes.v1.Dispatch
-	(*Prepared)(nil),           // 170: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 171: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 172: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 173: demes.v1.FileLetter
-	(*FilePart)(nil),           // 174: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 175: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 176: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 177: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 178: demes.v1.Enclosed
-	(*Beat)(nil),               // 179: demes.v1.Beat
-	(*Hosting)(nil),            // 180: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 181: demes.v1.JoinAsk
-	(*Advert)(nil),             // 182: demes.v1.Advert
-	(*Admission)(nil),          // 183: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 184: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 185: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 186: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 187: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 188: demes.v1.AddedChat
-	(*Contact)(nil),            // 189: demes.v1.Contact
-	(*Ways)(nil),               // 190: demes.v1.Ways
-	(*Sleep)(nil),              // 191: demes.v1.Sleep
-	(*FileAsk)(nil),            // 192: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 193: demes.v1.ListChanges
-	(*ListRow)(nil),            // 194: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 195: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 196: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 197: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 198: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 199: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 200: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 201: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 202: demes.v1.JourneyAnswer
-	(*JourneyTiming)(nil),      // 203: demes.v1.JourneyTiming
-	(*JourneyPermit)(nil),      // 204: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 205: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 206: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 207: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 208: demes.v1.FileKnown
-	(*Link)(nil),               // 209: demes.v1.Link
-	(*DeviceLink)(nil),         // 210: demes.v1.DeviceLink
-	(*ImportOffer_Import)(nil), // 211: demes.v1.ImportOffer.Import
-	(*MoveAsk_Chat)(nil),       // 212: demes.v1.MoveAsk.Chat
-	(*MoveAnswer_Chat)(nil),    // 213: demes.v1.MoveAnswer.Chat
-	(*MoveManifest_Value)(nil), // 214: demes.v1.MoveManifest.Value
-	(*Mentions_Name)(nil),      // 215: demes.v1.Mentions.Name
-	(*Excerpts_Reader)(nil),    // 216: demes.v1.Excerpts.Reader
-	(*PushMemo_Mention)(nil),   // 217: demes.v1.PushMemo.Mention
-	(*PushMemo_Mute)(nil),      // 218: demes.v1.PushMemo.Mute
-	(*AccountSync_Part)(nil),   // 219: demes.v1.AccountSync.Part
+	(*Prekeys)(nil),            // 170: demes.v1.Prekeys
+	(*AccountSync)(nil),        // 171: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 172: demes.v1.FileLetter
+	(*FilePart)(nil),           // 173: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 174: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 175: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 176: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 177: demes.v1.Enclosed
+	(*Beat)(nil),               // 178: demes.v1.Beat
+	(*Hosting)(nil),            // 179: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 180: demes.v1.JoinAsk
+	(*Advert)(nil),             // 181: demes.v1.Advert
+	(*Admission)(nil),          // 182: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 183: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 184: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 185: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 186: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 187: demes.v1.AddedChat
+	(*Contact)(nil),            // 188: demes.v1.Contact
+	(*Ways)(nil),               // 189: demes.v1.Ways
+	(*Sleep)(nil),              // 190: demes.v1.Sleep
+	(*FileAsk)(nil),            // 191: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 192: demes.v1.ListChanges
+	(*ListRow)(nil),            // 193: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 194: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 195: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 196: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 197: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 198: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 199: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 200: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 201: demes.v1.JourneyAnswer
+	(*JourneyTiming)(nil),      // 202: demes.v1.JourneyTiming
+	(*JourneyPermit)(nil),      // 203: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 204: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 205: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 206: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 207: demes.v1.FileKnown
+	(*Link)(nil),               // 208: demes.v1.Link
+	(*DeviceLink)(nil),         // 209: demes.v1.DeviceLink
+	(*ImportOffer_Import)(nil), // 210: demes.v1.ImportOffer.Import
+	(*MoveAsk_Chat)(nil),       // 211: demes.v1.MoveAsk.Chat
+	(*MoveAnswer_Chat)(nil),    // 212: demes.v1.MoveAnswer.Chat
+	(*MoveManifest_Value)(nil), // 213: demes.v1.MoveManifest.Value
+	(*Mentions_Name)(nil),      // 214: demes.v1.Mentions.Name
+	(*Excerpts_Reader)(nil),    // 215: demes.v1.Excerpts.Reader
+	(*PushMemo_Mention)(nil),   // 216: demes.v1.PushMemo.Mention
+	(*PushMemo_Mute)(nil),      // 217: demes.v1.PushMemo.Mute
+	(*AccountSync_Part)(nil),   // 218: demes.v1.AccountSync.Part
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -18987,12 +18969,12 @@ var file_demes_proto_depIdxs = []int32{
 	22,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
 	24,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
 	21,  // 9: demes.v1.AccountNews.import_offer:type_name -> demes.v1.ImportOffer
-	211, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
-	212, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
-	213, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
+	210, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
+	211, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	212, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
 	77,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
-	214, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
-	207, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
+	213, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
+	206, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
 	148, // 16: demes.v1.MoveManifest.marks:type_name -> demes.v1.KnownMarks
 	18,  // 17: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
 	30,  // 18: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
@@ -19018,7 +19000,7 @@ var file_demes_proto_depIdxs = []int32{
 	72,  // 38: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
 	61,  // 39: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
 	60,  // 40: demes.v1.MessageContent.mentions:type_name -> demes.v1.Mentions
-	215, // 41: demes.v1.Mentions.names:type_name -> demes.v1.Mentions.Name
+	214, // 41: demes.v1.Mentions.names:type_name -> demes.v1.Mentions.Name
 	66,  // 42: demes.v1.Activity.poll:type_name -> demes.v1.Poll
 	65,  // 43: demes.v1.Activity.app:type_name -> demes.v1.App
 	63,  // 44: demes.v1.Activity.call:type_name -> demes.v1.Call
@@ -19061,7 +19043,7 @@ var file_demes_proto_depIdxs = []int32{
 	82,  // 81: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	14,  // 82: demes.v1.Base.found:type_name -> demes.v1.Event
 	93,  // 83: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	183, // 84: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	182, // 84: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	46,  // 85: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	93,  // 86: demes.v1.Base.board:type_name -> demes.v1.Retitled
 	159, // 87: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
@@ -19098,187 +19080,185 @@ var file_demes_proto_depIdxs = []int32{
 	134, // 118: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
 	103, // 119: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
 	159, // 120: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	209, // 121: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	190, // 122: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	172, // 123: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	188, // 124: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
+	208, // 121: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	189, // 122: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	171, // 123: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	187, // 124: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
 	95,  // 125: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	170, // 126: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	171, // 127: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	145, // 128: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	146, // 129: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	156, // 130: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 131: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 132: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	105, // 133: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	97,  // 134: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
-	96,  // 135: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	77,  // 136: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 137: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	216, // 138: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
-	16,  // 139: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
-	97,  // 140: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
-	98,  // 141: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
-	16,  // 142: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
-	218, // 143: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
-	77,  // 144: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
-	217, // 145: demes.v1.PushMemo.mentions:type_name -> demes.v1.PushMemo.Mention
-	209, // 146: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	189, // 147: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 148: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	77,  // 149: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 150: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 151: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	104, // 152: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 153: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 154: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	110, // 155: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 156: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	181, // 157: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	112, // 158: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 159: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	112, // 160: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 161: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 162: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	77,  // 163: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	122, // 164: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	47,  // 165: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
-	153, // 166: demes.v1.Raft.handover:type_name -> demes.v1.Handover
-	14,  // 167: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 168: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	126, // 169: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	151, // 170: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	127, // 171: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	151, // 172: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	127, // 173: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	131, // 174: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 175: demes.v1.Settled.head:type_name -> demes.v1.Head
-	112, // 176: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	130, // 177: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	83,  // 178: demes.v1.Origin.state:type_name -> demes.v1.State
-	14,  // 179: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	28,  // 180: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 181: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 182: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 183: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 184: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	135, // 185: demes.v1.Have.version:type_name -> demes.v1.Version
-	47,  // 186: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
-	133, // 187: demes.v1.Have.power:type_name -> demes.v1.Power
-	137, // 188: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	135, // 189: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	141, // 190: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	147, // 191: demes.v1.Status.held:type_name -> demes.v1.Held
-	141, // 192: demes.v1.Status.reports:type_name -> demes.v1.Report
-	112, // 193: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	143, // 194: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	144, // 195: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 196: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	151, // 197: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	147, // 198: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	149, // 199: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	151, // 200: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 201: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 202: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	151, // 203: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	151, // 204: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 205: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	77,  // 206: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	77,  // 207: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	132, // 208: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 209: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	129, // 210: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	175, // 211: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	177, // 212: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	181, // 213: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	167, // 214: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	166, // 215: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	94,  // 216: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	151, // 217: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 218: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	162, // 219: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	163, // 220: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	114, // 221: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	127, // 222: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 223: demes.v1.Slip.head:type_name -> demes.v1.Head
-	177, // 224: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	159, // 225: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	164, // 226: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 227: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	177, // 228: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	47,  // 229: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
-	82,  // 230: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	168, // 231: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	129, // 232: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 233: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	94,  // 234: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	209, // 235: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	219, // 236: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
-	174, // 237: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	77,  // 238: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	176, // 239: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	108, // 240: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	176, // 241: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	176, // 242: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	131, // 243: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	122, // 244: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	109, // 245: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	92,  // 246: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	130, // 247: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	180, // 248: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 249: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	55,  // 250: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	185, // 251: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	209, // 252: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	188, // 253: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	188, // 254: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
-	182, // 255: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
-	19,  // 256: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	100, // 257: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	101, // 258: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 259: demes.v1.Advert.head:type_name -> demes.v1.Head
-	183, // 260: demes.v1.Advert.admission:type_name -> demes.v1.Admission
-	47,  // 261: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
-	10,  // 262: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	91,  // 263: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	189, // 264: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	187, // 265: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	182, // 266: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
-	18,  // 267: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 268: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	95,  // 269: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 270: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 271: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	189, // 272: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 273: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 274: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	197, // 275: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	205, // 276: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	198, // 277: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	201, // 278: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	193, // 279: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	193, // 280: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	25,  // 281: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
-	194, // 282: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 283: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 284: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 285: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 286: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	77,  // 287: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	204, // 288: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 289: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	203, // 290: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
-	206, // 291: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	208, // 292: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	189, // 293: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	189, // 294: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	23,  // 295: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
-	77,  // 296: demes.v1.PushMemo.Mention.edited:type_name -> demes.v1.EventRef
-	297, // [297:297] is the sub-list for method output_type
-	297, // [297:297] is the sub-list for method input_type
-	297, // [297:297] is the sub-list for extension type_name
-	297, // [297:297] is the sub-list for extension extendee
-	0,   // [0:297] is the sub-list for field type_name
+	170, // 126: demes.v1.Frame.prekeys:type_name -> demes.v1.Prekeys
+	145, // 127: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	146, // 128: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	156, // 129: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 130: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 131: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	105, // 132: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	97,  // 133: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
+	96,  // 134: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	77,  // 135: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 136: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	215, // 137: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
+	16,  // 138: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
+	97,  // 139: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
+	98,  // 140: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
+	16,  // 141: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
+	217, // 142: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
+	77,  // 143: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
+	216, // 144: demes.v1.PushMemo.mentions:type_name -> demes.v1.PushMemo.Mention
+	208, // 145: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	188, // 146: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 147: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	77,  // 148: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 149: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 150: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	104, // 151: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 152: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 153: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	110, // 154: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 155: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	180, // 156: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	112, // 157: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 158: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	112, // 159: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 160: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 161: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	77,  // 162: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	122, // 163: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	47,  // 164: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
+	153, // 165: demes.v1.Raft.handover:type_name -> demes.v1.Handover
+	14,  // 166: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 167: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	126, // 168: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	151, // 169: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	127, // 170: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	151, // 171: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	127, // 172: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	131, // 173: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 174: demes.v1.Settled.head:type_name -> demes.v1.Head
+	112, // 175: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	130, // 176: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	83,  // 177: demes.v1.Origin.state:type_name -> demes.v1.State
+	14,  // 178: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	28,  // 179: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 180: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 181: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 182: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 183: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	135, // 184: demes.v1.Have.version:type_name -> demes.v1.Version
+	47,  // 185: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
+	133, // 186: demes.v1.Have.power:type_name -> demes.v1.Power
+	137, // 187: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	135, // 188: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	141, // 189: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	147, // 190: demes.v1.Status.held:type_name -> demes.v1.Held
+	141, // 191: demes.v1.Status.reports:type_name -> demes.v1.Report
+	112, // 192: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	143, // 193: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	144, // 194: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 195: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	151, // 196: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	147, // 197: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	149, // 198: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	151, // 199: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 200: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 201: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	151, // 202: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	151, // 203: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 204: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	77,  // 205: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	77,  // 206: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	132, // 207: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 208: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	129, // 209: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	174, // 210: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	176, // 211: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	180, // 212: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	167, // 213: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	166, // 214: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	94,  // 215: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	151, // 216: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 217: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	162, // 218: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	163, // 219: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	114, // 220: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	127, // 221: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 222: demes.v1.Slip.head:type_name -> demes.v1.Head
+	176, // 223: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	159, // 224: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	164, // 225: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 226: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	176, // 227: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	47,  // 228: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
+	82,  // 229: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	168, // 230: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	129, // 231: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 232: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	94,  // 233: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	218, // 234: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
+	173, // 235: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	77,  // 236: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	175, // 237: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	108, // 238: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	175, // 239: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	175, // 240: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	131, // 241: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	122, // 242: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	109, // 243: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	92,  // 244: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	130, // 245: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	179, // 246: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 247: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	55,  // 248: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	184, // 249: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	208, // 250: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	187, // 251: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	187, // 252: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
+	181, // 253: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
+	19,  // 254: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	100, // 255: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	101, // 256: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 257: demes.v1.Advert.head:type_name -> demes.v1.Head
+	182, // 258: demes.v1.Advert.admission:type_name -> demes.v1.Admission
+	47,  // 259: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
+	10,  // 260: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	91,  // 261: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	188, // 262: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	186, // 263: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	181, // 264: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
+	18,  // 265: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 266: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	95,  // 267: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 268: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 269: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	188, // 270: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 271: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 272: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	196, // 273: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	204, // 274: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	197, // 275: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	200, // 276: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	192, // 277: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	192, // 278: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	25,  // 279: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
+	193, // 280: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 281: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 282: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 283: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 284: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	77,  // 285: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	203, // 286: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 287: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	202, // 288: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
+	205, // 289: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	207, // 290: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	188, // 291: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	188, // 292: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	23,  // 293: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
+	77,  // 294: demes.v1.PushMemo.Mention.edited:type_name -> demes.v1.EventRef
+	295, // [295:295] is the sub-list for method output_type
+	295, // [295:295] is the sub-list for method input_type
+	295, // [295:295] is the sub-list for extension type_name
+	295, // [295:295] is the sub-list for extension extendee
+	0,   // [0:295] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -19375,8 +19355,7 @@ func file_demes_proto_init() {
 		(*Frame_AccountSync)(nil),
 		(*Frame_Vacancy)(nil),
 		(*Frame_Server)(nil),
-		(*Frame_Prepared)(nil),
-		(*Frame_PreparedJoin)(nil),
+		(*Frame_Prekeys)(nil),
 		(*Frame_Forward)(nil),
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
@@ -19400,7 +19379,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   206,
+			NumMessages:   205,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

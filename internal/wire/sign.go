@@ -170,11 +170,15 @@ func (ch Checker) OpenJoin(r *JoinRequest) (*JoinBody, demes.DeviceID, error) {
 	if !ch.verify(device[:], LabelJoinDevice, r.GetBody(), r.GetDeviceSignature()) {
 		return nil, device, fmt.Errorf("join request: %w", ErrSignature)
 	}
+	signed := r.GetBody()
+	if body.GetPrekey() {
+		body.Chat, body.InviteKey, signed = r.GetChat(), r.GetInviteKey(), boundBytes(r)
+	}
 	knock := len(body.GetInviteKey()) == 0
 	if knock && len(r.GetInviteSignature()) != 0 {
 		return nil, device, fmt.Errorf("a knock with the signature of an invite: %w", ErrMalformed)
 	}
-	if !knock && !ch.verify(body.GetInviteKey(), LabelJoinInvite, r.GetBody(), r.GetInviteSignature()) {
+	if !knock && !ch.verify(body.GetInviteKey(), LabelJoinInvite, signed, r.GetInviteSignature()) {
 		return nil, device, fmt.Errorf("join request is not signed by its invite: %w", ErrSignature)
 	}
 	if !ValidName(body.GetName()) || !ValidAddresses(body.GetAddresses()) {

@@ -120,6 +120,15 @@ func NewKeyPackage(cfg session.Config, chat demes.ChatID, suite uint32) (*mls.Ke
 	return mls.NewKeyPackage(profile, unlimitedLifetime)
 }
 
+// NewPrekeyPackage is NewKeyPackage for any chat of a suite.
+func NewPrekeyPackage(cfg session.Config, suite mls.Suite) (*mls.KeyPackageSecrets, error) {
+	profile, err := NewProfile(&cfg, suite, []byte(wire.PrekeyScope))
+	if err != nil {
+		return nil, err
+	}
+	return mls.NewKeyPackage(profile, unlimitedLifetime)
+}
+
 // CreateGroup creates the MLS group of a new chat. It returns the GroupInfo to put into the chat's first event.
 func (k *Keys) CreateGroup(suite mls.Suite, id []byte) (info []byte, err error) {
 	profile, err := NewProfile(k.facts.Config(), suite, id)
@@ -135,14 +144,6 @@ func (k *Keys) CreateGroup(suite mls.Suite, id []byte) (info []byte, err error) 
 	}
 	k.changed = true
 	return k.group.GroupInfo(true)
-}
-
-// AdoptGroup is CreateGroup for a group that was created earlier.
-func (k *Keys) AdoptGroup(records []mls.Record) (err error) {
-	if k.group, err = mls.Load(records, k.facts.Policy()); err == nil {
-		k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true, Put: recordsOf(records)})
-	}
-	return err
 }
 
 // EnterGroup joins the chat's MLS group, using the Welcome message in the join snapshot base. If joining fails or

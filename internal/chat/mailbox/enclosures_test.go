@@ -9,7 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// The first message of a prepared chat can be signed just before its reader's join settles.
+// The first message of a new chat can be signed just before its reader's join settles.
 func TestAWelcomeEnclosesAPendingMessageThatTheGuestCannotDecrypt(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
 	author := log.A[1]

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -21,7 +22,9 @@ func (m *Membership) recordMailed(who, earlier *applicant, device demes.DeviceID
 	if earlier != nil {
 		who.mailedAt = earlier.mailedAt
 	}
-	who.sponsors = m.sponsorsBefore(device, body)
+	if !m.facts.Config().Planted.Has(planted.Eager) {
+		who.sponsors = m.sponsorsBefore(device, body)
+	}
 }
 
 // sponsorsBefore returns the members who may add a device, and whose turn comes before this device's: the host, the

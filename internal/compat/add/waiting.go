@@ -2,13 +2,12 @@ package main
 
 import "time"
 
-// preparing is how long the devices of a home chat get to answer for each other's prepared chats. The API shows no
-// end of that, so TestAPreparedChatIsUsedAfterAnUpdate checks the sample.
+// preparing is how long the devices of a home chat get to publish their prekeys, and to use one. The API shows no end
+// of that, so TestAnOfferThatWaitsIsFollowedAfterAnUpdate checks the sample.
 const preparing = 30 * time.Second
 
 // waiting has handshakes that an update interrupts, with their letters in the server's folder. Ed's welcome waits for
-// him, and Di's request for a member. Ann has begun a private chat with Bo, whose offer waits. Her other prepared
-// chat, and a use of her link, are left.
+// him, and Di's request for a member. Ann has begun a private chat with Bo, whose offer waits. A use of her link is left.
 func waiting(s *stage) {
 	s.expectServer()
 	ann, bo, cy := s.addWith("Ann", withMail...), s.addWith("Bo", withMail...), s.addWith("Cy", withMail...)

@@ -64,15 +64,14 @@ func TestAnOfferThatWaitsIsFollowedAfterAnUpdate(t *testing.T) {
 	})
 }
 
-// Cy reads at his first visit, which only the handshake of a prepared chat allows.
-func TestAPreparedChatIsUsedAfterAnUpdate(t *testing.T) {
+// The prepared chats of 0.0.8 are gone, and Cy has no prekey until he has updated.
+func TestAChatBeginsWithSomebodyWhoUpdatesLater(t *testing.T) {
 	withWaitingMail(t, func(w *world, s *ownServer) {
 		t, ann := w.t, w.openByMail("Ann", s)
 		account := must(demes.ParseAccountID(decode[demes.AccountView](t, w.Profile("Cy").Account).Account))(t)
 		id := must(demes.ParseChatID(must(ann.Message(t.Context(), "", []demes.AccountID{account}))(t).ID))(t)
 		must(ann.SendMessage(t.Context(), id, "Only for you", nil, ""))(t)
 		time.Sleep(visitLength)
-		ann.stop()
 		cy := w.openByMail("Cy", s)
 		cy.awaitChat(id)
 		cy.awaitMessage(id, "Only for you")

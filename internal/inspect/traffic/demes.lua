@@ -988,8 +988,7 @@ schema = {
     [83] = { name = "account_sync", form = "message", encoding = 2, inner = "account_sync" },
     [84] = { name = "vacancy", form = "message", encoding = 2, inner = "added_chat" },
     [85] = { name = "server", form = "message", encoding = 2, inner = "server_offer" },
-    [86] = { name = "prepared", form = "message", encoding = 2, inner = "prepared" },
-    [87] = { name = "prepared_join", form = "message", encoding = 2, inner = "prepared_join" },
+    [88] = { name = "prekeys", form = "message", encoding = 2, inner = "prekeys" },
     [90] = { name = "forward", form = "message", encoding = 2, inner = "forward" },
     [91] = { name = "forwarded", form = "message", encoding = 2, inner = "forwarded" },
     [92] = { name = "hint", form = "message", encoding = 2, inner = "hint" },
@@ -1150,12 +1149,15 @@ schema = {
     [8] = { name = "addresses", form = "text", encoding = 2, repeated = true },
     [9] = { name = "replaces", form = "id", encoding = 2 },
     [10] = { name = "rules", form = "uint", encoding = 0 },
+    [11] = { name = "prekey", form = "bool", encoding = 0 },
     [20] = { name = "keeper", form = "bool", encoding = 0 },
   },
   ["join_request"] = {
     [1] = { name = "body", form = "message", encoding = 2, inner = "join_body" },
     [2] = { name = "device_signature", form = "size", encoding = 2 },
     [3] = { name = "invite_signature", form = "size", encoding = 2 },
+    [4] = { name = "chat", form = "id", encoding = 2 },
+    [5] = { name = "invite_key", form = "size", encoding = 2 },
   },
   ["journey_answer"] = {
     [1] = { name = "lack", form = "enum", encoding = 0, names = { [0] = "NONE", [1] = "HIDDEN", [2] = "NOT_ARRIVED", [3] = "RESTARTED", [4] = "FORGOTTEN", [5] = "DELETED", [6] = "BEFORE_YOU", [7] = "BUSY", } },
@@ -1216,6 +1218,7 @@ schema = {
     [6] = { name = "suite", form = "uint", encoding = 0 },
     [7] = { name = "server_tag", form = "size", encoding = 2 },
     [8] = { name = "private", form = "bool", encoding = 0 },
+    [16] = { name = "prekeys", form = "size", encoding = 2, repeated = true },
   },
   ["list_changes"] = {
     [1] = { name = "rows", form = "message", encoding = 2, repeated = true, inner = "list_row" },
@@ -1315,12 +1318,10 @@ schema = {
   ["power_heard"] = {
     [1] = { name = "number", form = "uint", encoding = 0 },
   },
-  ["prepared"] = {
-    [1] = { name = "links", form = "message", encoding = 2, repeated = true, inner = "link" },
-  },
-  ["prepared_join"] = {
-    [1] = { name = "chat", form = "id", encoding = 2 },
-    [2] = { name = "letter", form = "size", encoding = 2 },
+  ["prekeys"] = {
+    [1] = { name = "version", form = "size", encoding = 2 },
+    [2] = { name = "devices", form = "size", encoding = 2, repeated = true },
+    [3] = { name = "letters", form = "size", encoding = 2, repeated = true },
   },
   ["push_result"] = {
     [1] = { name = "outcome", form = "enum", encoding = 0, names = { [0] = "ACCEPTED", [1] = "REFUSED", [2] = "UNREACHABLE", } },

@@ -42,15 +42,15 @@ func (s *Self) Rename(ctx context.Context, name string) error {
 	s.cfg.Hub.Publish(demes.LiveEvent{Type: live.EventAccount})
 	var problems []error
 	for _, r := range s.cfg.Chats.All() {
-		if err := s.AnnounceNameIn(ctx, r.ID); !runner.IsUnknownChat(err) {
+		if err := s.announceNameIn(ctx, r.ID); !runner.IsUnknownChat(err) {
 			problems = append(problems, err)
 		}
 	}
 	return errors.Join(problems...)
 }
 
-// AnnounceNameIn announces the user's name in a chat that has another.
-func (s *Self) AnnounceNameIn(ctx context.Context, id demes.ChatID) error {
+// announceNameIn announces the user's name in a chat that has another.
+func (s *Self) announceNameIn(ctx context.Context, id demes.ChatID) error {
 	return s.cfg.Chats.Change(ctx, id, func(r *runner.Runner, c *chat.Chat, now demes.Now) error {
 		for _, m := range c.Facts().State().Members {
 			if m.Account == s.cfg.Me.Account && m.Name != s.cfg.Me.Name() {

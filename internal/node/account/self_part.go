@@ -61,7 +61,7 @@ func (p *selfPart) syncName(c *chat.Chat, now demes.Now) {
 			p.cfg.Hub.Publish(demes.LiveEvent{Type: live.EventAccount})
 			p.cfg.Chats.WakeAll()
 		}
-	case me == nil || own.GetChosenMs() <= me.SinceMs && !me.IsRequested(): // a prepared request can be months old
+	case me == nil || own.GetChosenMs() <= me.SinceMs && !me.IsRequested(): // a prekey can be months old
 	case me.Name != own.GetName() || c.Roster().Name(user.Device) != own.GetName():
 		_ = p.announceName(c, now, me.Addresses) // if the chat rejects it now, it is retried in the next turn
 	case there.GetChosenMs() == own.GetChosenMs():

@@ -6,7 +6,7 @@
 //	Offerer       offers.go, offers_mail.go: delivers their invitations, for package invites
 //	RelayChooser  relays.go: gives such a chat a mailbox
 //	Invitee       invitee.go: handles an invitation of this device
-//	Preparer      prepared.go: chats whose handshake is done in advance, for package prepared
+//	Prekeys       prekeys.go: admitting people who are away, with package prekey
 //	JoinChats     join_chats.go: the chats, for package join
 package admission
 

@@ -108,3 +108,13 @@ func (f *Founder) copySettings(ctx context.Context, id demes.ChatID, change deme
 	}
 	return f.cfg.ChatOps.SetSettings(ctx, id, change)
 }
+
+// inOrder runs steps until one fails.
+func inOrder(steps ...func() error) error {
+	for _, step := range steps {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -12,11 +12,9 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/ops"
-	"github.com/demes-chat/demes/internal/node/prepared"
 	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/profile"
 	"github.com/demes-chat/demes/internal/storekey"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Founding a chat with people takes several transactions. Its plan is persisted before the first, and every step can be
@@ -31,8 +29,7 @@ type founding struct {
 	WithServer bool      `json:",omitempty"`
 	Anew       *anewPlan `json:",omitempty"`
 
-	Chat   demes.ChatID
-	Guests map[string]prepared.Guest `json:",omitempty"` // by account: who has answered for a prepared chat
+	Chat demes.ChatID
 
 	running sync.Mutex
 }
@@ -81,7 +78,7 @@ func (f *Founder) foundByPlan(ctx context.Context, plan *founding) (demes.ChatVi
 			return f.finishFounding(ctx, earlier)
 		}
 	}
-	c, err := f.createFor(plan)
+	c, err := f.cfg.ChatOps.Create(plan.Title, ops.RandomNonce())
 	if err != nil {
 		return demes.ChatView{}, err
 	}
@@ -95,23 +92,6 @@ func (f *Founder) foundByPlan(ctx context.Context, plan *founding) (demes.ChatVi
 		return demes.ChatView{}, err // the next round deletes the plan, unless the chat exists
 	}
 	return f.finishFounding(ctx, plan)
-}
-
-// createFor returns a new chat for a plan. It uses a prepared one if any of the people has answered for one, and then
-// adds their answers to the plan.
-func (f *Founder) createFor(plan *founding) (*chat.Chat, error) {
-	if f.cfg.Chats.CheckCanAdd() != nil || plan.Title != "" && !wire.ValidTitle(plan.Title) {
-		return f.cfg.ChatOps.Create(plan.Title, ops.RandomNonce()) // it reports what the user can mend
-	}
-	taken, err := f.cfg.Preparer.stock.Take(plan.Title != "", plan.People)
-	if err != nil || taken == nil {
-		return f.cfg.ChatOps.Create(plan.Title, ops.RandomNonce())
-	}
-	plan.Guests = map[string]prepared.Guest{}
-	for account, guest := range taken.Guests {
-		plan.Guests[account.String()] = guest
-	}
-	return chat.CreatePrepared(f.cfg.ChatConfig(), f.cfg.Now(), taken.Founding)
 }
 
 // ResumeFoundings finishes the plans that were interrupted.
@@ -160,24 +140,10 @@ func (f *Founder) runFounding(ctx context.Context, plan *founding) error {
 	uninvited := slices.DeleteFunc(slices.Clone(plan.People), func(p demes.AccountID) bool {
 		return slices.ContainsFunc(f.cfg.Offers.Of(id), func(to demes.PersonView) bool { return to.Account == p.String() })
 	})
-	return inOrder(
-		func() error { return f.updatePrepared(ctx, plan, v) },
-		func() error { return f.furnish(ctx, plan, v) },
-		func() error { return f.addPeople(ctx, id, uninvited, invites.AtFounding, plan.Guests) },
-	)
-}
-
-// updatePrepared gives a prepared chat its title, and the user's present name.
-func (f *Founder) updatePrepared(ctx context.Context, plan *founding, v demes.ChatView) error {
-	if plan.Guests == nil {
-		return nil
+	if err := f.furnish(ctx, plan, v); err != nil {
+		return err
 	}
-	if plan.Title != "" && plan.Title != chat.UntitledGroup && plan.Title != v.Title {
-		if err := f.cfg.ChatOps.Retitle(ctx, plan.Chat, plan.Title); err != nil {
-			return err
-		}
-	}
-	return f.cfg.AnnounceName(ctx, plan.Chat)
+	return f.addPeople(ctx, id, uninvited, invites.AtFounding)
 }
 
 // furnish gives a new chat its server and mailbox, and what it takes over from an old one.
@@ -191,16 +157,6 @@ func (f *Founder) furnish(ctx context.Context, plan *founding, v demes.ChatView)
 		}
 	}
 	return f.cfg.Relays.inheritMailbox(ctx, plan.Chat, plan.People)
-}
-
-// inOrder runs steps until one fails.
-func inOrder(steps ...func() error) error {
-	for _, step := range steps {
-		if err := step(); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // AddHomeServer gives a chat that the user has just founded the server to which the user has agreed, if any. Until the

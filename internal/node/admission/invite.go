@@ -82,12 +82,12 @@ func (iv *Inviter) Invite(ctx context.Context, id demes.ChatID, maxUses int, val
 	})
 }
 
-// inviteByName creates an invite link with a given secret, which admits only one person.
-func (iv *Inviter) inviteByName(ctx context.Context, id demes.ChatID, secret []byte, guest invites.Guest, validFor time.Duration) (string, error) {
+// inviteByName creates an invite link that admits only one person.
+func (iv *Inviter) inviteByName(ctx context.Context, id demes.ChatID, guest invites.Guest, validFor time.Duration) (string, error) {
 	if err := iv.checkInvitable(id); err != nil {
 		return "", err
 	}
-	link, _, err := iv.makeLink(ctx, id, secret, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+	link, _, err := iv.makeLink(ctx, id, newInviteSecret(), func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
 		return c.At(now).Outbox().InviteByName(key, uint32(guest.Devices), validFor.Milliseconds(), guest.Account, guest.Name, guest.AddedAt)
 	})
 	return link, err

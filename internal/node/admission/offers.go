@@ -14,7 +14,6 @@ import (
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/node/servers"
-	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -27,6 +26,7 @@ type OffererConfig struct {
 	Mail           *courier.Mailboxes
 	Inviter        *Inviter
 	Relays         *RelayChooser
+	Prekeys        *Prekeys
 	ServerRequests *servers.Requests
 }
 
@@ -56,18 +56,24 @@ func (o *Offerer) State(ctx context.Context, id demes.ChatID) (invites.Chat, err
 
 // InviteByName creates an invite link that admits only one person.
 func (o *Offerer) InviteByName(ctx context.Context, id demes.ChatID, guest invites.Guest, validFor time.Duration) (string, error) {
-	return o.cfg.Inviter.inviteByName(ctx, id, newInviteSecret(), guest, validFor)
+	return o.cfg.Inviter.inviteByName(ctx, id, guest, validFor)
 }
 
-// Admit submits the join requests for a prepared chat.
-func (o *Offerer) Admit(ctx context.Context, link *wire.Link, requests [][]byte) {
-	route, err := wire.InviteRoute(link)
+// Prekeys asks a server for a person's prekeys.
+func (o *Offerer) Prekeys(ctx context.Context, of demes.AccountID) (invites.Prekeys, bool) {
+	return o.cfg.Prekeys.Fetch(ctx, of)
+}
+
+// Admit submits prekeys as the join requests for an invite link.
+func (o *Offerer) Admit(ctx context.Context, link *wire.Link, prekeys [][]byte) {
+	id := demes.ChatID(wire.HashOf(link.GetChat()))
+	invite, err := wire.InviteKey(id, link.GetSecret())
 	if err != nil {
 		return
 	}
-	_ = o.cfg.Chats.Mutate(ctx, route.Scope, func(c *chat.Chat, now demes.Now) error { // the next call retries
-		for _, raw := range requests {
-			c.At(now).Mailbox().JoinBoxes().Step(raw, route.Secrets(now.Wall)[0], timing.Wall(now.Wall))
+	_ = o.cfg.Chats.Mutate(ctx, id, func(c *chat.Chat, now demes.Now) error { // the next call retries
+		for _, raw := range prekeys {
+			c.At(now).Mailbox().JoinBoxes().AddPrekey(raw, invite)
 		}
 		return nil
 	})

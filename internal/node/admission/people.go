@@ -16,7 +16,6 @@ import (
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/ops"
-	"github.com/demes-chat/demes/internal/node/prepared"
 	"github.com/demes-chat/demes/internal/node/rounds"
 	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/node/servers"
@@ -38,14 +37,13 @@ type FounderConfig struct {
 	Offerer        *Offerer
 	Relays         *RelayChooser
 	Invitee        *Invitee
-	Preparer       *Preparer
+	Prekeys        *Prekeys
 	Offers         *invites.Offers
 	ServerRequests *servers.Requests
 	Joins          func() *join.Joins // returns nil while the node is opening
 	ChatConfig     func() session.Config
 	Now            func() demes.Now
 	Log            *slog.Logger
-	AnnounceName   func(context.Context, demes.ChatID) error
 }
 
 // Founder founds chats with people whom the user knows from other chats, and adds such people.
@@ -191,11 +189,11 @@ func (f *Founder) AddPeople(ctx context.Context, id demes.ChatID, people []demes
 	if err := f.cfg.ChatOps.AcceptByManaging(ctx, id); err != nil {
 		return err
 	}
-	return f.addPeople(ctx, id, people, 0, nil)
+	return f.addPeople(ctx, id, people, 0)
 }
 
-// addPeople is AddPeople for a chat that some guests have asked to join in advance.
-func (f *Founder) addPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, addedAt uint64, guests map[string]prepared.Guest) error {
+// addPeople is AddPeople with the Guest.AddedAt of all. Those of a new chat are admitted by their prekeys, if any.
+func (f *Founder) addPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, addedAt uint64) error {
 	if _, err := f.cfg.Chats.Find(id); err != nil {
 		return err
 	}
@@ -213,14 +211,9 @@ func (f *Founder) addPeople(ctx context.Context, id demes.ChatID, people []demes
 		if err := f.cfg.Relays.ensureMailboxFor(ctx, id, account); err != nil {
 			return err
 		}
-		person := demes.PersonView{Account: account.String(), Name: f.cfg.Directory.NameOf(account)}
-		named := invites.Guest{Account: account, Name: person.Name, Devices: max(len(f.cfg.Directory.DevicesOf(account)), 1), AddedAt: addedAt}
-		if guest, hasAsked := guests[account.String()]; hasAsked {
-			err = f.invitePrepared(ctx, id, person, named, guest)
-		} else {
-			err = f.cfg.Offers.Add(ctx, id, named)
-		}
-		if err != nil {
+		named := invites.Guest{Account: account, Name: f.cfg.Directory.NameOf(account), Devices: max(len(f.cfg.Directory.DevicesOf(account)), 1), AddedAt: addedAt}
+		named.MayHavePrekeys = addedAt == invites.AtFounding && f.cfg.Prekeys.HasHomeWith(account)
+		if err := f.cfg.Offers.Add(ctx, id, named); err != nil {
 			return err
 		}
 	}
@@ -235,15 +228,4 @@ func (f *Founder) checkUnblocked(account demes.AccountID) error {
 		return nil
 	}
 	return demes.Problem(demes.CodeNotAllowed, "You have blocked this person", "Unblock them first: in the list of members, or with demes member unblock.")
-}
-
-// invitePrepared writes the invite with which a person has asked to join a prepared chat, and queues its offer. One use
-// is left, so that the invitation can be cancelled.
-func (f *Founder) invitePrepared(ctx context.Context, id demes.ChatID, to demes.PersonView, named invites.Guest, guest prepared.Guest) error {
-	named.Devices++
-	link, err := f.cfg.Inviter.inviteByName(ctx, id, guest.Secret, named, invites.OfferLifetime)
-	if err != nil {
-		return err
-	}
-	return f.cfg.Offers.AddPrepared(id, to, link, guest.Requests, guest.IsComplete)
 }

@@ -28,7 +28,9 @@ const (
 	OfferLifetime = 90 * 24 * time.Hour
 	// offerRetryInterval is the time until an offer is resent to a device that accepted it but has not joined yet.
 	offerRetryInterval = time.Minute
-	// admissionTimeout is how long a chat has to admit the requests for a prepared chat, in ms.
+	// prekeyTimeout is how long a server whose mailbox works has to hand out prekeys, in ms.
+	prekeyTimeout = 10_000
+	// admissionTimeout is how long a chat has to admit their devices, in ms.
 	admissionTimeout = 30_000
 )
 
@@ -61,6 +63,14 @@ type Guest struct {
 	Name    string
 	Devices int    // how many may use the invite
 	AddedAt uint64 // the log index from which the person reads; 0: that of the invite
+
+	MayHavePrekeys bool
+}
+
+// Prekeys are the letters with which a person's devices can be admitted while they are away.
+type Prekeys struct {
+	Letters    [][]byte
+	IsComplete bool // each device has one
 }
 
 // AtFounding is the AddedAt of the people with whom a chat begins.
@@ -94,8 +104,10 @@ type Chats interface {
 	// Mail sends an invite link to such a person through a mailbox, if there is one. Repeating it posts nothing new.
 	// With wakes, it also has that chat's server wake the person, once.
 	Mail(ctx context.Context, to demes.AccountID, link *wire.Link, wakes bool) Mailing
-	// Admit gives a chat join requests as if it had read them in the box of an invite link.
-	Admit(ctx context.Context, link *wire.Link, requests [][]byte)
+	// Prekeys asks for a person's prekeys. It has to be called again until they are answered.
+	Prekeys(ctx context.Context, of demes.AccountID) (_ Prekeys, isAnswered bool)
+	// Admit gives a chat prekeys as if it had read them as requests in the box of an invite link.
+	Admit(ctx context.Context, link *wire.Link, prekeys [][]byte)
 	// Dismiss removes a person who was admitted in advance.
 	Dismiss(ctx context.Context, id demes.ChatID, account demes.AccountID) error
 	// Withdraw stops mailing a person the invite link to a chat.
@@ -110,6 +122,7 @@ type Config struct {
 	Chats     Chats
 	IsBlocked func(demes.AccountID) bool
 	Sleeps    func(person fmt.Stringer) func() bool // returns a function that reports whether this device or one of the person's is asleep
+	Hurry     func()                                // has Send called again at once
 	Now       func() demes.Now
 	Log       *slog.Logger
 }
@@ -127,10 +140,12 @@ type offer struct {
 
 	WasAnnounced bool `json:"announced,omitempty"`
 
-	// For a prepared chat.
-	IsPrepared bool     `json:"prepared,omitempty"` // the person is admitted without a visit
-	IsComplete bool     `json:"complete,omitempty"` // with all devices
-	Requests   [][]byte `json:"requests,omitempty"` // until then
+	// For a person with prekeys.
+	WantsPrekeys bool     `json:"wants_prekeys,omitempty"` // the server has yet to answer
+	IsPrepared   bool     `json:"prepared,omitempty"`      // the person is admitted without a visit
+	IsComplete   bool     `json:"complete,omitempty"`      // with all devices
+	Requests     [][]byte `json:"requests,omitempty"`      // the prekeys, until then
+	Prekeys      [][]byte `json:"prekeys,omitempty"`       // their ids
 }
 
 func (one offer) isSameAs(other offer) bool {
@@ -144,7 +159,7 @@ type Offers struct {
 	sent   timing.Repeats // when each invite link was last delivered; only Send uses it
 	mailed timing.Repeats // when each was last confirmed to be at a relay; only Send uses it
 
-	admitting map[string]int64 // Mono ms since which each link's requests are submitted; only Send uses it
+	admitting map[string]int64 // Mono ms since which each link's prekeys are fetched, or submitted; only Send uses it
 
 	mu       sync.Mutex
 	open     []offer
@@ -169,20 +184,17 @@ func (o *Offers) Add(ctx context.Context, id demes.ChatID, guest Guest) error {
 	if err != nil {
 		return err
 	}
+	if guest.MayHavePrekeys {
+		guest.Devices++ // one use is left, so that the invitation can be cancelled
+	}
 	link, err := o.cfg.Chats.InviteByName(ctx, id, guest, OfferLifetime)
 	if err != nil {
 		return err
 	}
 	return o.put(offer{
 		Chat: id.String(), Account: guest.Account.String(), Name: guest.Name, Link: link,
-		AddedAt: cmp.Or(guest.AddedAt, c.NextIndex), IsRepeated: c.People[guest.Account] != Absent,
+		AddedAt: cmp.Or(guest.AddedAt, c.NextIndex), IsRepeated: c.People[guest.Account] != Absent, WantsPrekeys: guest.MayHavePrekeys,
 	})
-}
-
-// AddPrepared is Add for a person who has answered for a prepared chat, with the invite link that the requests use.
-// isComplete means that all the person's devices have answered.
-func (o *Offers) AddPrepared(id demes.ChatID, to demes.PersonView, link string, requests [][]byte, isComplete bool) error {
-	return o.put(offer{Chat: id.String(), Account: to.Account, Name: to.Name, Link: link, AddedAt: AtFounding, IsPrepared: true, IsComplete: isComplete, Requests: requests})
 }
 
 func (o *Offers) put(one offer) error {
@@ -325,7 +337,7 @@ func (o *Offers) Send(ctx context.Context) error {
 	return nil
 }
 
-// hasJoined reports whether the invitee is in the chat. In a private or prepared chat that takes a sign of life: a person
+// hasJoined reports whether the invitee is in the chat. In a private chat or by a prekey, that takes a sign of life: a person
 // who was admitted by mail may never get a welcome that they believe, or may not have the offer yet.
 func (c Chat) hasJoined(invitee demes.AccountID, needsSign bool) bool {
 	if needsSign {
@@ -348,6 +360,9 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer
 	}
 	status, err := o.status(ctx, id, one, account)
 	switch {
+	case err == nil && status == Valid && one.WantsPrekeys:
+		o.fetchPrekeys(ctx, c, account, one)
+		return true
 	case err != nil || status == Valid && c.AwaitsServer:
 		return true
 	case status == Valid && len(one.Requests) > 0:
@@ -367,24 +382,6 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer
 		return true
 	}
 	return false
-}
-
-// admit submits the requests for a prepared chat, until their person is a member. If the chat does not take them, the
-// offer becomes an ordinary one.
-func (o *Offers) admit(ctx context.Context, c Chat, account demes.AccountID, one offer) {
-	now, isAdmitted := o.cfg.Now().Mono, c.People[account] != Absent
-	if _, hasBegun := o.admitting[one.Link]; !hasBegun || !c.IsRead {
-		o.admitting[one.Link] = now
-	}
-	if !isAdmitted && now-o.admitting[one.Link] < admissionTimeout {
-		link, _ := wire.GetLink(one.Link) // status has validated it
-		o.cfg.Chats.Admit(ctx, link, one.Requests)
-		return
-	}
-	delete(o.admitting, one.Link)
-	_ = o.edit(one, func(next *offer) { // the next call retries
-		next.Requests, next.IsComplete = nil, next.IsComplete && isAdmitted
-	})
 }
 
 // isInherited reports whether this device has no link of its own for an offer.
@@ -430,7 +427,7 @@ func (o *Offers) sendOffer(ctx context.Context, to demes.AccountID, one offer, i
 		return false
 	}
 	link, _ := wire.GetLink(one.Link) // status has validated it
-	link.Private = isPrivate
+	link.Private, link.Prekeys = isPrivate, one.Prekeys
 	answer := o.cfg.Chats.Offer(ctx, to, wire.Marshal(&wire.JoinAsk{Offer: link}))
 	if answer == nil { // the next Send retries
 		o.mail(ctx, to, one, link, wakes)

@@ -1,6 +1,7 @@
 package invites_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,8 +36,9 @@ type inviter struct {
 
 	inherited invites.Status // of the links that other devices have made
 
-	guests    []invites.Guest // of the links so far
-	submitted int             // how often the requests for a prepared chat were
+	guests    []invites.Guest  // of the links so far
+	submitted int              // how often prekeys were
+	prekeys   *invites.Prekeys // of Bo; nil: the server does not answer
 
 	blocked bool             // Bo
 	answer  *wire.JoinAnswer // of Bo; nil: offline
@@ -56,7 +58,7 @@ func (i *inviter) restart() {
 	var err error
 	i.offers, err = invites.OpenOffers(invites.Config{
 		Values: i.store, Chats: i, IsBlocked: func(demes.AccountID) bool { return i.blocked },
-		Now: func() demes.Now { return i.now }, Log: slog.New(slog.DiscardHandler),
+		Hurry: func() {}, Now: func() demes.Now { return i.now }, Log: slog.New(slog.DiscardHandler),
 		Sleeps: func(fmt.Stringer) func() bool { return func() bool { return false } },
 	})
 	if err != nil {
@@ -243,13 +245,11 @@ func TestAnOfferChangesOnlyOnceThatIsStored(t *testing.T) {
 	}
 }
 
-func TestRequestsThatAChatDoesNotAdmitLeaveAnOrdinaryOffer(t *testing.T) {
+func TestPrekeysThatAChatDoesNotAdmitLeaveAnOrdinaryOffer(t *testing.T) {
 	i := newInviter(t)
-	link, _ := i.InviteByName(t.Context(), ducks, guestBo, time.Hour)
-	if err := i.offers.AddPrepared(ducks, bo, link, [][]byte{{1}}, true); err != nil {
-		t.Fatal(err)
-	}
-	i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+	i.addBoWithPrekeys()
+	i.prekeys = &invites.Prekeys{Letters: [][]byte{{1}}, IsComplete: true}
+	i.after(time.Second)
 	i.after(time.Minute)
 	i.restart()
 	i.after(time.Minute)
@@ -261,5 +261,33 @@ func TestRequestsThatAChatDoesNotAdmitLeaveAnOrdinaryOffer(t *testing.T) {
 	i.after(time.Second)
 	if len(i.got) != 1 || !i.offers.ProgressOf(ducks).NeedsAuthor {
 		t.Errorf("then %d offers, and the progress %+v", len(i.got), i.offers.ProgressOf(ducks))
+	}
+}
+
+func (i *inviter) Prekeys(context.Context, demes.AccountID) (invites.Prekeys, bool) {
+	return *cmp.Or(i.prekeys, &invites.Prekeys{}), i.prekeys != nil
+}
+
+func (i *inviter) addBoWithPrekeys() {
+	guest := guestBo
+	guest.MayHavePrekeys, i.answer = true, &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+	if err := i.offers.Add(i.t.Context(), ducks, guest); err != nil {
+		i.t.Fatal(err)
+	}
+}
+
+func TestAnOfferWaitsForPrekeysOnlyWhileTheMailboxIsUnreadAndBriefly(t *testing.T) {
+	i := newInviter(t)
+	i.addBoWithPrekeys()
+	i.after(time.Minute)
+	i.after(time.Hour)
+	if len(i.got) > 0 {
+		t.Fatal("the offer is sent before the server could answer")
+	}
+	i.chat.IsRead = true
+	i.after(time.Minute)
+	i.after(time.Second)
+	if len(i.got) != 1 || i.submitted > 0 || !i.offers.ProgressOf(ducks).NeedsAuthor {
+		t.Errorf("then %d offers and %d submissions, and the progress %+v", len(i.got), i.submitted, i.offers.ProgressOf(ducks))
 	}
 }

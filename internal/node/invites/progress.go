@@ -39,7 +39,7 @@ func (o *Offers) ProgressOf(chat demes.ChatID) Progress {
 		p.HasUnmailable = p.HasUnmailable || mailing == Unmailable
 		isUnderWay := mailing == Unposted || mailing == Posted
 		p.IsPosting = p.IsPosting || isUnderWay && !one.isInherited() && !one.WasAnnounced
-		p.NeedsAuthor = p.NeedsAuthor || !one.IsComplete || one.IsRenewed
+		p.NeedsAuthor = p.NeedsAuthor || !one.IsComplete && !one.WantsPrekeys || one.IsRenewed
 		if one.IsPrepared {
 			p.Prepared = append(p.Prepared, one.Account)
 		}

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
-	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -29,30 +27,12 @@ func (s *Joins) AcceptOffer(ctx context.Context, link *wire.Link) error {
 	}
 	j := s.newJoin(rand.Text(), s.cfg.Profile.Name())
 	j.offered = true
-	if s.cfg.PreparedKeys != nil {
-		j.secrets = s.cfg.PreparedKeys(link)
+	if s.cfg.PrekeyFor != nil {
+		j.secrets = s.cfg.PrekeyFor(link)
 		j.keys, _ = mls.ParseKeyPackageSecrets(j.secrets) // without them, the join makes its own
 	}
 	_, err := s.begin(ctx, j, wire.PutLink(link))
 	return err
-}
-
-// AskInAdvance returns the letter that a join by an offered link would post, and the secrets of its key package. No join
-// starts.
-func (s *Joins) AskInAdvance(link *wire.Link) (letter, secrets []byte, err error) {
-	j := s.newJoin("", s.cfg.Profile.Name())
-	j.offered, j.link, j.suite, j.notAfter = true, link, link.GetSuite(), link.GetNotAfterMs()
-	j.chat = demes.ChatID(wire.HashOf(link.GetChat()))
-	j.isPrepared = true
-	route, err := wire.InviteRoute(link)
-	if err == nil {
-		err = j.prepare(s.ctx)
-	}
-	if err != nil {
-		return nil, nil, err
-	}
-	joiner := joinbox.NewJoiner(s.cfg.Profile.Key, route, j.datedRequest(), wire.JoinSeed(j.secrets))
-	return joiner.Request(timing.Wall(s.cfg.Now().Wall)), j.secrets, nil
 }
 
 // isEarlierOffer reports whether j was started by an offer whose link expires before the given one.

@@ -11,9 +11,6 @@ import (
 
 // requestedBy returns who has added the user to the chat, if the user has not accepted it.
 func (j *join) requestedBy() (account demes.AccountID, isRequest bool) {
-	if j.isPrepared {
-		return j.inviter(), true
-	}
 	if !j.offered && !j.returns {
 		return account, false
 	}

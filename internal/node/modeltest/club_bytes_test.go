@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -77,6 +78,26 @@ func (f *familyWorld) admitCrowd(c crowd) (cost crowdCost) {
 	cost.commits = f.countCommits(closed, before)
 	cost.closed = int(closed.traffic.down.Load() - fetched)
 	return cost
+}
+
+// guestBytes is what one join may add to the download of a closed phone: a commit, its order, and the receipts.
+const guestBytes = 48 << 10
+
+// judgeCrowd has a crowd join, and checks that each guest costs the others the same, however many came before.
+func (f *familyWorld) judgeCrowd(c crowd) {
+	cost := f.admitCrowd(c)
+	if cost.commits > c.size || cost.closed > visitBytes+c.size*guestBytes {
+		f.flag(ruleBytes, f.phones[2].visitor, "fetches %d KB and %d commits after %d joins", cost.closed>>10, cost.commits, c.size)
+	}
+}
+
+func TestACrowdThatJoinsByMailCostsEachGuestOnce(t *testing.T) {
+	longtest.Only(t)
+	for name, c := range map[string]crowd{"open": {size: 10, staysOpen: true}, "with the history": {size: 10, withHistory: true}} {
+		t.Run(name, func(t *testing.T) {
+			reportDense(t, playFamily(t, 0, byPushOnly, func(f *familyWorld) { f.judgeCrowd(c) }))
+		})
+	}
 }
 
 // countCommits counts the commits in a closed phone's log after an index.

@@ -159,8 +159,7 @@ func TestAGroupStartsAnewWithoutItsLostFounder(t *testing.T) {
 	})
 }
 
-// A device has one prepared group, so the second takes the handshake that earlier releases know.
-func TestAGroupStartsAnewWithoutAPreparedChat(t *testing.T) {
+func TestAGroupStartsAnewRightAfterAnotherIsBegun(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
 		ben.isLost = true

@@ -59,7 +59,7 @@ func TestAFirstMessageArrivesAfterItsAuthorHasLeftTheGroup(t *testing.T) {
 	})
 }
 
-func TestAPreparedChatHasThePresentNames(t *testing.T) {
+func TestAChatByAPrekeyHasThePresentNames(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
 		names := map[*phone]string{cy: "Robin", di: "Sasha"}
@@ -85,6 +85,8 @@ func TestAFirstMessageArrivesAlthoughItsServerIsAddedAfterTheWelcome(t *testing.
 	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
 		c := &conversation{}
 		f.visit(cy, func() {
+			f.chatID(cy.Message(ctx, "Geese", []demes.AccountID{di.owner.account})) // it fetches Di's prekey
+			f.pass(glance)
 			cy.blockedPath.Store(new(strings.TrimPrefix(f.relayOf(cy.device), "wss://"+serverName)))
 			cy.dropConnections()
 			c.chat = f.chatID(cy.Message(ctx, "", []demes.AccountID{di.owner.account}))

@@ -28,4 +28,10 @@ func TestPlantedBugsOfFamiliesAreCaught(t *testing.T) {
 			}
 		})
 	}
+	t.Run(string(ruleBytes), func(t *testing.T) {
+		findings := playFamilyWith(t, 0, byPushOnly, planted.Only(planted.Eager), func(f *familyWorld) { f.judgeCrowd(crowd{size: 3, staysOpen: true}) })
+		if len(findings) == 0 || !strings.HasPrefix(findings[0], string(ruleBytes)+":") {
+			t.Errorf("the rule has not caught its bug: %q", findings)
+		}
+	})
 }

@@ -48,16 +48,13 @@ func (f *familyWorld) requireInvited(author *phone, c *conversation, comeBack bo
 func TestAFirstMessageIsReadAndAnsweredAtOneVisit(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
-		if len(cy.lastChats) != 1 || len(di.lastChats) != 1 {
-			f.fatalf("a prepared chat is listed")
-		}
 		c := f.writeTo(cy, "", di)
 		f.requireInvited(cy, c, false)
 		f.requireVisits(2, c.undertaking)
 	})
 }
 
-func TestAPreparedGroupHasItsTitleAndItsAdmin(t *testing.T) {
+func TestAGroupOfClosedPhonesHasItsTitleAndItsAdmin(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, ana, cy, di *phone) {
 		c := f.writeTo(cy, "Geese", di, ana)
@@ -71,13 +68,19 @@ func TestAPreparedGroupHasItsTitleAndItsAdmin(t *testing.T) {
 	})
 }
 
-func TestAThirdNewChatInARowTakesTheOrdinaryHandshake(t *testing.T) {
+func TestAPrekeyServesSeveralAuthorsWhileItsPhoneIsClosed(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
-		first, second, third := f.writeTo(cy, "", ana), f.writeTo(cy, "", ben), f.writeTo(cy, "", di)
-		f.requireInvited(cy, second, false)
-		f.requireInvited(cy, third, true)
-		f.finish(first.undertaking, second.undertaking, third.undertaking)
+		var all []undertaking
+		for _, author := range []*phone{ben, ana, cy} {
+			c := f.writeTo(author, "", di)
+			f.requireInvited(author, c, false)
+			all = append(all, f.reaches(&c.text, di))
+		}
+		f.visit(di, nil)
+		if _, lacking := allOf(all...)(); lacking != "" {
+			f.fatalf("after one visit, Di lacks %s", lacking)
+		}
 	})
 }
 
@@ -134,7 +137,7 @@ func TestAMutedHomeChatStillCarriesAnInvitation(t *testing.T) {
 
 func TestABlockedAuthorWakesNobodyAndSeesTheUsualSign(t *testing.T) {
 	longtest.Only(t)
-	for name, pause := range map[string]time.Duration{"blocked after the answer": 0, "blocked before it": 100 * day} {
+	for name, pause := range map[string]time.Duration{"blocked after its prekey was made": 0, "blocked before": 100 * day} {
 		t.Run(name, func(t *testing.T) {
 			familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
 				f.visit(di, func() { f.must(di.SetBlocked(ctx, cy.owner.account, true)) })
@@ -182,7 +185,7 @@ func TestACancelledInvitationRemovesWhoWasAdmittedInAdvance(t *testing.T) {
 	})
 }
 
-func TestBothDevicesOfAReaderEnterAPreparedChat(t *testing.T) {
+func TestBothDevicesOfAReaderAreAdmittedByTheirPrekeys(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
 		f.finish(f.beginDevice(di))
@@ -319,7 +322,7 @@ func TestWhoMissedTheJoinOfTheNewVoterFollowsTheServer(t *testing.T) {
 }
 
 // Until its server is in, a new chat uses the mailbox of the home chat. A welcome that is posted there is not found.
-func TestAPreparedChatThatIsBegunRightAtTheStart(t *testing.T) {
+func TestAChatThatIsBegunRightAtTheStart(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
 		f.open(cy.visitor)
@@ -333,9 +336,8 @@ func TestAPreparedChatThatIsBegunRightAtTheStart(t *testing.T) {
 func TestAnOfferNamesAServerThatIsAddedAfterIt(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
-		ben.isLost, ana.isLost = true, true // their chats only use up the prepared ones
-		f.writeTo(cy, "", ana)
-		f.writeTo(cy, "", ben)
+		ben.isLost, ana.isLost = true, true
+		f.expirePrekeyOf(di)
 		c := f.beginChat(cy, "", func() []*phone {
 			cy.hide()
 			f.pass(time.Minute)
@@ -356,5 +358,27 @@ func TestAFirstMessageDoesNotWaitForTheHomeChatsRateLimit(t *testing.T) {
 		if di.pushes != 2 {
 			f.fatalf("Di has %d pushes for two chats", di.pushes)
 		}
+	})
+}
+
+// expirePrekeyOf keeps a phone closed for as long as its prekey lasts, while the others come.
+func (f *familyWorld) expirePrekeyOf(absent *phone) {
+	for range 2 {
+		f.pass(91 * day)
+		for _, p := range f.phones {
+			if p != absent {
+				f.visit(p, nil)
+			}
+		}
+	}
+}
+
+func TestAFirstMessageWithoutAPrekeyTakesTheOrdinaryHandshake(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+		f.expirePrekeyOf(di)
+		c := f.writeTo(cy, "", di)
+		f.requireInvited(cy, c, true)
+		f.finish(c.undertaking)
 	})
 }

@@ -50,16 +50,7 @@ func (w *habitWorld) uploaded() (total int) {
 	for _, r := range w.residents {
 		total += int(r.traffic.up.Load())
 	}
-	return total - w.preparing
-}
-
-// preparingBudget returns what all prepared chats so far may have cost. Only a server's people prepare any.
-func (w *habitWorld) preparingBudget() int {
-	const pairBytes, interval = 28 << 10, 76 * day // a list and three requests
-	if !w.hasServer {
-		return 0
-	}
-	return len(w.residents) * (len(w.residents) - 1) * pairBytes * int(1+time.Since(w.began)/interval)
+	return total
 }
 
 // judgeBytes checks what the chat as a whole has posted in the last week.
@@ -75,11 +66,7 @@ func (w *habitWorld) judgeBytes(r *resident) {
 	if backlog <= smallBacklogBytes {
 		copies = max(copies, w.daysWithTexts(first.at))
 	}
-	excess := max(0, posted-news-copies*backlog)
-	if w.preparing+excess <= w.preparingBudget() {
-		w.preparing += excess
-		w.uploads[len(w.uploads)-1].total -= excess
-	} else {
+	if posted > news+copies*backlog {
 		w.flag(ruleBytes, r, "ends a week with %d KB posted, for %d KB of news and a backlog of %d KB", posted>>10, news>>10, backlog>>10)
 	}
 }

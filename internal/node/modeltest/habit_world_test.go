@@ -28,7 +28,6 @@ type habitWorld struct {
 	texts         []*text
 	changes       []*change
 	uploads       []upload
-	preparing     int // the bytes that were put down to prepared chats
 	findings      map[rule][]string
 }
 

@@ -37,10 +37,19 @@ function checkWithoutInvite({ state: s, firstRelease }: Chat, author: Member, re
   need((known && !gone) || knock, "the device needs an invite")
 }
 
+/** The lower-case base32 of 32 bytes, without padding. */
+function base32(id: Hex) {
+  const digits = (BigInt("0x" + id) << 4n).toString(32).padStart(52, "0")
+  return digits.replace(/./gu, (digit) => "abcdefghijklmnopqrstuvwxyz234567".charAt(parseInt(digit, 32)))
+}
+
+const requestAddresses = (own: string[], inviter: Hex) => [`/request/${base32(inviter)}`, ...own.filter((a) => a === "/browser").slice(0, 1)]
+
 function add(chat: Chat, author: Member, request: GoodRequest) {
   const s = chat.state
-  const { cert, name, addresses } = request
+  const { cert, name } = request
   const { device, account } = cert
+  const addresses = request.prekey ? requestAddresses(request.addresses, author.cert.account) : request.addresses
   const former = find(s.gone, device)
   const siblings = devicesOf(s, account)
   need(!request.keeper, "a keeper's request")
@@ -51,6 +60,10 @@ function add(chat: Chat, author: Member, request: GoodRequest) {
 
   const invite = request.invite_key === "" ? undefined : useInvite(s, request)
   if (!invite) checkWithoutInvite(chat, author, request)
+  if (request.prekey) {
+    need(s.rules >= 4 && !former && !replaced, "a prekey for a former device, or in place of another")
+    need(invite && invite.guest !== "" && invite.author === author.device && author.role === FOUNDER, "a prekey without the founder's offer")
+  }
 
   const founderAccount = find(s.members, s.founder)?.cert.account
   const firstGuest = s.live && !chat.firstRelease && account !== founderAccount &&

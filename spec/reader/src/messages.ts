@@ -22,10 +22,10 @@ export interface Found {
   format: number; title: string; suite: number; cert?: DeviceCert; name: string; nonce: Hex; mls: Hex; addresses: string[]
 }
 export interface Commit { epoch: bigint; changes: { add?: JoinRequest; remove?: Hex }[]; mls: Hex }
-export interface JoinRequest { body: Hex; device_signature: Hex; invite_signature: Hex }
+export interface JoinRequest { body: Hex; device_signature: Hex; invite_signature: Hex; chat: Hex; invite_key: Hex }
 export interface JoinBody {
   chat: Hex; invite_key: Hex; cert?: DeviceCert; name: string; key_package_hash: Hex
-  not_after_ms: bigint; addresses: string[]; replaces: Hex; keeper: boolean
+  not_after_ms: bigint; addresses: string[]; replaces: Hex; keeper: boolean; prekey: boolean
 }
 export interface KeeperChange { add?: JoinRequest; remove?: Hex; new_addresses?: { device: Hex; addresses: string[] } }
 export interface Settings { admins_invite: boolean; disappear_after_ms: bigint; copies: number }

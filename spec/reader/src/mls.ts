@@ -42,6 +42,8 @@ export interface PublicCommit {
   removes: Hex[]
 }
 
+const PREKEY_SCOPE = hex(new TextEncoder().encode("any chat"))
+
 /** The allowed suites, and the size of their HPKE keys. Both use SHA-256 and Ed25519. */
 const KEY_SIZES = new Map([[0x0001, 32], [0xf04f, 1216]])
 
@@ -78,7 +80,7 @@ async function checkLeaf(leaf: LeafNode, index: number, context: GroupContext, c
     ? verifyLeafNodeSignatureKeyPackage(leaf, signature)
     : verifyLeafNodeSignature(leaf, context.groupId, index, signature)
   need(await signed, "wrong signature of a leaf")
-  return checkCredential(hex(credential.identity), hex(leaf.signaturePublicKey), [chat, hex(context.groupId)])
+  return checkCredential(hex(credential.identity), hex(leaf.signaturePublicKey), [chat, hex(context.groupId), ...(leaf.leafNodeSource === "key_package" ? [PREKEY_SCOPE] : [])])
 }
 
 async function checkKeyPackage(keyPackage: KeyPackage, context: GroupContext, chat: Hex) {

@@ -70,13 +70,15 @@ export interface GoodRequest extends JoinBody { cert: DeviceCert }
 
 export function checkRequest(request: JoinRequest, chat: Hex): GoodRequest {
   need(size(request.body) <= 8 * KiB, "the request is too large")
-  const body = decode("JoinBody", request.body)
+  const own = decode("JoinBody", request.body)
+  const body = own.prekey ? { ...own, chat: request.chat, invite_key: request.invite_key } : own
+  const bound = own.prekey ? request.chat + request.body : request.body
   const cert = checkCert(body.cert)
   need(id(body.chat) === chat, "a request for another chat")
   need(validName(body.name) && validAddresses(body.addresses), "bad name or addresses")
   need(signedBy(cert.device, "join device", request.body, request.device_signature), "the device has not signed the request")
   if (body.invite_key === "") need(request.invite_signature === "", "a second signature without an invite")
-  else need(signedBy(body.invite_key, "join invite", request.body, request.invite_signature), "the invite key has not signed the request")
+  else need(signedBy(body.invite_key, "join invite", bound, request.invite_signature), "the invite key has not signed the request")
   return { ...body, cert }
 }
 

@@ -5,6 +5,7 @@
 //	inbox.go     the requests and responses that it has read there
 //	guests.go    when it submits a request; answer.go decides the response
 //	accepted.go  guests who have asked in time; requests.go has those who wait
+//	prekey.go    guests who have not asked
 //	joiner.go    the side of the device that joins
 package joinbox
 

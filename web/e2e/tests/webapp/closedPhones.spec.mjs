@@ -16,11 +16,11 @@ function countPosts(page) {
   return () => count
 }
 
-/** Returns a function that waits until a page's node has prepared new chats with another device. Only its log shows that. */
-function nextPrepared(page) {
-  let isPrepared = false
-  page.on('console', (message) => { isPrepared ||= message.text().includes('new chats with a device are prepared') })
-  return () => eventually('new chats are prepared', async () => isPrepared)
+/** Returns a function that waits until the server has a page's prekey. Only its log shows that. */
+function nextPrekey(page) {
+  let isPublished = false
+  page.on('console', (message) => { isPublished ||= message.text().includes('the server has this device') })
+  return () => eventually('the server has the prekey', async () => isPublished)
 }
 
 test.use({
@@ -35,12 +35,12 @@ test.use({
 test('a closed phone is woken by a first private message, and answers it at one visit', { tag: '@chromium' }, async ({ adoptBrowser, nodes, step, watch }) => {
   const { server, phones: [ana, ben] } = await startScene({ adoptBrowser, nodes, watch }, 'Ana', 'Ben')
   step('closed phones: Ana and Ben share the server’s chat, with notifications')
-  const prepared = nextPrepared(ana)
+  const prekey = nextPrekey(ben)
   await join(ben, await found(server, ana), 'Ben')
   await Promise.all([turnNotificationsOn(ana), turnNotificationsOn(ben)])
   await say(ana, 'Hello Ben')
   await row(ben, 'Hello Ben').waitFor()
-  await prepared()
+  await prekey()
   await close(ben)
 
   step('closed phones: Ana writes to Ben in private, and closes her page')

@@ -21,14 +21,11 @@ const ROUNDS = Array.from({ length: (NAMES.length - 1) / 2 }, (_, round) => NAME
   return { author, reader, text: `From ${author} for ${reader}`, isFirst: round === 0 }
 }))
 
-/** Returns the number of devices with which a page's node has prepared new chats. Only its log shows that. */
-function countPrepared(page) {
-  const devices = new Set()
-  page.on('console', (message) => {
-    const [, device] = /new chats with a device are prepared.*device=(\w+)/u.exec(message.text()) ?? []
-    if (device !== undefined) devices.add(device)
-  })
-  return () => devices.size
+/** Returns a function that reports whether the server has a page's prekey. Only its log shows that. */
+function watchPrekey(page) {
+  let isPublished = false
+  page.on('console', (message) => { isPublished ||= message.text().includes('the server has this device') })
+  return () => isPublished
 }
 
 async function askToJoin(page, link, name) {
@@ -42,7 +39,7 @@ async function askToJoin(page, link, name) {
 
 /** Returns when all are in the server's chat, have been open together once, and are closed. */
 async function gather({ server, phones, step }) {
-  const prepared = NAMES.map((name) => countPrepared(phones[name]))
+  const prekeys = NAMES.map((name) => watchPrekey(phones[name]))
   const link = await found(server, phones.Ana)
   for (const name of EARLY) {
     step(`first message: ${name} joins`)
@@ -70,7 +67,7 @@ async function gather({ server, phones, step }) {
     await phones[name].goto(ORIGIN)
     await row(phones[name], 'All are in').waitFor()
   }
-  await eventually('new chats are prepared', async () => prepared.every((devices) => devices() === NAMES.length - 1))
+  await eventually('the server has all prekeys', async () => prekeys.every((isPublished) => isPublished()))
   for (const name of NAMES) await close(phones[name])
 }
 
