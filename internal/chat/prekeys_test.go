@@ -8,9 +8,13 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-func (g *guest) prekey(name string) []byte {
+func (g *guest) prekeyAsk(name string) *wire.JoinAsk {
 	body := &wire.JoinBody{Prekey: true, Cert: g.Cert(), Name: name, NotAfterMs: g.room.clock().Wall + 3_600_000}
-	return wire.SealLetter(g.Key, &wire.LetterBody{Join: &wire.JoinAsk{Request: wire.SealJoin(g.Key, nil, body)}})
+	return &wire.JoinAsk{Request: wire.SealJoin(g.Key, nil, body)}
+}
+
+func (g *guest) prekey(name string) []byte {
+	return wire.SealLetter(g.Key, &wire.LetterBody{Join: g.prekeyAsk(name)})
 }
 
 func TestAServerHandsOutOnlyGenuinePrekeysOfMembers(t *testing.T) {
@@ -35,6 +39,10 @@ func TestAServerHandsOutOnlyGenuinePrekeysOfMembers(t *testing.T) {
 	genuine := bo.prekey("Bo")
 	if !publishes(bo, genuine) || publishes(cy, bo.prekey("Not Bo")) {
 		t.Fatal("the server refuses a member's own prekey, or takes that of another")
+	}
+	padded := wire.SealLetter(cy.Key, &wire.LetterBody{Join: cy.prekeyAsk("Cy"), Revoked: make([]byte, wire.MaxPrekey)})
+	if publishes(cy, padded) {
+		t.Error("the server stores a prekey beyond the limit")
 	}
 	r.loses(server)
 	server.restarts()

@@ -40,6 +40,10 @@ func TestEveryFieldThatCanCarryAPictureIsGuarded(t *testing.T) {
 		"File.key":             noPicture,
 		"File.waveform":        noPicture,
 		"EventRef.device":      noPicture,
+		"Name.accounts":        noPicture,
+
+		"BoardChange.link_secret": noPicture,
+		"BoardChange.steady_host": noPicture,
 	}
 	found := map[string]bool{}
 	bytesFields((&wire.MessageContent{}).ProtoReflect().Descriptor(), map[protoreflect.FullName]bool{}, found)
