@@ -57,6 +57,9 @@ func recordGuest(c *Chat, from demes.DeviceID, box demes.Hash, letter *wire.Lett
 	if mayJoin {
 		awaited, guest.NeedsOwn = awaitedFor(c, from, body, letter)
 	}
+	if mayJoin && !c.facts.State().IsMember(from) && len(body.GetInviteKey()) > 0 {
+		guest.NeedsApproval, guest.Welcomers = c.membership.IsUnapproved(body), believedBy(c.facts.State(), body, letter)
+	}
 	c.pushes.AddGuest(from, guest, awaited, sponsor)
 }
 
@@ -78,16 +81,7 @@ func awaitedFor(c *Chat, guest demes.DeviceID, body *wire.JoinBody, letter *wire
 	}
 
 	// One of those whom the guest believes posts its welcome, or continues the chat without its lost voters.
-	var believed []demes.DeviceID
-	for _, raw := range letter.GetBelieves() {
-		believed = append(believed, wire.Device(raw))
-	}
-	for _, raw := range letter.GetBelievesAccounts() {
-		if len(body.GetInviteKey()) > 0 { // a lasting link
-			believed = append(believed, devicesOf(state, func(m *ledger.Member) bool { return m.Account == demes.AccountID(wire.HashOf(raw)) })...)
-		}
-	}
-	believed = without(believed, isLost)
+	believed := without(believedBy(state, body, letter), isLost)
 	if admitted := state.Members[guest]; admitted != nil && admitted.LastSeq == 0 { // only who was there has its welcome
 		cameLater := func(d demes.DeviceID) bool { return state.Members[d].SinceIndex >= admitted.SinceIndex }
 		if wereThere := without(believed, cameLater); len(wereThere) > 0 {
@@ -109,6 +103,19 @@ func awaitedFor(c *Chat, guest demes.DeviceID, body *wire.JoinBody, letter *wire
 		return slices.Concat(usable, believed), true
 	}
 	return usable, false
+}
+
+// believedBy returns the devices whose welcome a guest accepts, in the order of its link.
+func believedBy(state *ledger.State, body *wire.JoinBody, letter *wire.LetterBody) (believed []demes.DeviceID) {
+	for _, raw := range letter.GetBelieves() {
+		believed = append(believed, wire.Device(raw))
+	}
+	for _, raw := range letter.GetBelievesAccounts() {
+		if len(body.GetInviteKey()) > 0 { // a lasting link
+			believed = append(believed, devicesOf(state, func(m *ledger.Member) bool { return m.Account == demes.AccountID(wire.HashOf(raw)) })...)
+		}
+	}
+	return believed
 }
 
 // devicesOf returns the members that match, sorted.

@@ -20,6 +20,8 @@ const (
 	guestTTL = 2 * session.LetterTTL
 	// remindDelay is how long after a member's visit a guest whom it has not answered wakes it again, in ms.
 	remindDelay = 2 * 60_000
+	// welcomeDelay is how long after a guest's addition an open member has to post its welcome, in ms.
+	welcomeDelay = 20_000
 )
 
 // Guest is a device that has asked to join by mail.
@@ -28,6 +30,12 @@ type Guest struct {
 	AnswerKey demes.Hash // of the key to which its answer is encrypted
 	IsBrowser bool
 	NeedsOwn  bool // the chat waits for another device of its person, so its user may have to revoke that
+
+	NeedsApproval bool `json:",omitempty"` // the awaited members are the admins
+
+	// The member who adds it may be one whom it does not believe. Another is then woken for the welcome.
+	Welcomers []demes.DeviceID `json:",omitempty"` // those whom it believes; nil: one was woken
+	WelcomeAt int64            `json:",omitempty"` // Unix ms; 0: it is no member yet
 
 	AskedAt    int64 // Unix ms
 	IsAnswered bool  `json:",omitempty"` // by a welcome or a refusal
@@ -49,9 +57,13 @@ func (p *Pushes) AddGuest(d demes.DeviceID, g Guest, awaited []demes.DeviceID, b
 		}
 		p.deleteGuest(slices.MinFunc(demes.SortedDevices(p.stored.Guests), byAge))
 	}
+	await := p.await
+	if g.NeedsApproval && !slices.ContainsFunc(awaited, func(admin demes.DeviceID) bool { return !p.refusesSteps(admin) }) {
+		await = p.awaitDespiteMute // otherwise the group's link would silently admit nobody
+	}
 	for _, member := range awaited {
 		if s := p.stored.Subscribers[member]; s != nil && !s.blocks(by) {
-			p.await(member, member, true) // by may have no device here that is not revoked
+			await(member, member, true) // by may have no device here that is not revoked
 			if len(awaited) == 1 {
 				g.Awaited = member
 			}
@@ -118,10 +130,33 @@ func (p *Pushes) planReminders(member demes.DeviceID) {
 	}
 }
 
+// reviewWelcome wakes a member whom a guest believes, if the guest was added and has no answer after welcomeDelay.
+func (p *Pushes) reviewWelcome(d demes.DeviceID, g *Guest) {
+	now := p.facts.Now().Wall
+	if g.WelcomeAt == 0 && len(g.Welcomers) > 0 && p.facts.State().IsMember(d) {
+		g.WelcomeAt, p.isDirty = now+welcomeDelay, true
+	}
+	if g.WelcomeAt == 0 || now < g.WelcomeAt {
+		return
+	}
+	if at := slices.IndexFunc(g.Welcomers, p.takesSteps); at >= 0 && p.awaitsWelcome(d) && !p.roster.IsOut(d) {
+		g.Awaited, g.RemindAt = g.Welcomers[at], 0
+		p.await(g.Awaited, g.Awaited, true)
+	}
+	g.Welcomers, g.WelcomeAt, p.isDirty = nil, 0, true
+}
+
+// takesSteps reports whether a member can be woken for a step.
+func (p *Pushes) takesSteps(d demes.DeviceID) bool {
+	s := p.stored.Subscribers[d]
+	return s != nil && !s.IsLimited && !s.HasLapsed && !p.roster.IsOut(d) && !p.refusesSteps(d)
+}
+
 // reviewGuests deletes the requests that have expired, and schedules the reminders that are due.
 func (p *Pushes) reviewGuests() {
 	now := p.facts.Now().Wall
 	for d, g := range p.stored.Guests {
+		p.reviewWelcome(d, g)
 		if g.RemindAt != 0 && g.RemindAt <= now {
 			if !g.IsAnswered || p.facts.Config().Planted.Has(planted.Nagging) {
 				p.await(g.Awaited, g.Awaited, true)

@@ -167,7 +167,18 @@ func (p *Pushes) invite(d demes.DeviceID, one invitation) {
 
 // await schedules a push to a member, on behalf of another whose change waits for it.
 func (p *Pushes) await(d, by demes.DeviceID, isForJoin bool) {
-	if s := p.stored.Subscribers[d]; s != nil && !s.IsLimited && !p.isMuted(d) {
+	if !p.refusesSteps(d) {
+		p.awaitDespiteMute(d, by, isForJoin)
+	}
+}
+
+// refusesSteps reports whether a device's person has muted the chat. A step is for one person, as a mention is.
+func (p *Pushes) refusesSteps(d demes.DeviceID) bool {
+	return p.muteOf(d).silencesMentions(p.facts.Now().Wall)
+}
+
+func (p *Pushes) awaitDespiteMute(d, by demes.DeviceID, isForJoin bool) {
+	if s := p.stored.Subscribers[d]; s != nil && !s.IsLimited {
 		s.AwaitedBy[by] = true
 		s.IsForJoin = s.IsForJoin || isForJoin
 		p.schedule(s, ackTimeout)
@@ -297,8 +308,8 @@ func (p *Pushes) Deadline() (at int64) {
 		}
 	}
 	for _, g := range p.stored.Guests {
-		if g.RemindAt != 0 {
-			at = session.Earlier(at, max(1, now.Mono+g.RemindAt-now.Wall))
+		if due := session.Earlier(g.RemindAt, g.WelcomeAt); due != 0 {
+			at = session.Earlier(at, max(1, now.Mono+due-now.Wall))
 		}
 	}
 	return at
