@@ -171,6 +171,9 @@ func (f *familyWorld) screenOf(p *phone) string {
 		var members []string
 		for _, m := range chat.Members {
 			members = append(members, m.Device[:2])
+			if m.Role != demes.RoleMember { // a voter is woken to settle a role
+				members = append(members, m.Device[:2]+":"+string(m.Role))
+			}
 		}
 		slices.Sort(members)
 		lines = append(lines, fmt.Sprintf("[%s %s %q: %s, %d invited, %d joining, %d removing, %d texts]",
@@ -279,12 +282,12 @@ func (f *familyWorld) awaitVisit() *phone {
 	}
 }
 
-// maxPushedVisits ends a family whose pushes cause each other.
+// maxPushedVisits ends a family whose pushes cause each other. A club has four for each phone.
 const maxPushedVisits = 40
 
 // followPushes has people answer their pushes until there are none.
 func (f *familyWorld) followPushes() {
-	for range maxPushedVisits {
+	for range max(maxPushedVisits, 4*len(f.phones)) {
 		p := f.awaitVisit()
 		if p == nil {
 			return
