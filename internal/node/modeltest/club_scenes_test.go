@@ -42,3 +42,10 @@ func TestAMutedAdminIsWokenForAnApprovalOnlyIfAllAre(t *testing.T) {
 		c.finish(c.beginGuest())
 	})
 }
+
+func TestAllOfAClubLoseTheTextsOfARemovedPerson(t *testing.T) {
+	skipIfKnown(t)
+	clubScene(t, clubPlan{approval: true, steady: steadyNever}, func(c *club) {
+		_ = c.fill(clubSize) && c.finish(c.beginNewAdmin()) && c.finish(c.beginNewFounder()) && c.finish(c.beginExpulsion())
+	})
+}

@@ -6,7 +6,9 @@ import (
 )
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
-var knownFailures = map[string]string{}
+var knownFailures = map[string]string{
+	"TestAllOfAClubLoseTheTextsOfARemovedPerson": "the last phones to open have the removal, and still show the deleted text",
+}
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
 func skipIfKnown(t *testing.T) {
