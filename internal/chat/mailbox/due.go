@@ -30,6 +30,11 @@ const (
 	maxTickDelay       = 4_000  // if it acknowledges an event or says that the user has read one,
 	tickDelayPerMember = 500    // or this much for each member, because all of them answer
 
+	// In a chat of more devices than crowdSize, a receipt that nobody waits for follows the last one by crowdDelay for each
+	// member. Otherwise every join would cost a letter of each open device.
+	crowdSize  = 16
+	crowdDelay = 4_000
+
 	allEvents = math.MaxUint64
 )
 
@@ -150,6 +155,12 @@ func (w *Writer) needsReceipt() bool {
 	if len(facts.State().Members) == 1 || facts.FatalError() != nil {
 		return false
 	}
+	return w.hasOwnNews() || w.received && !bytes.Equal(w.lastHave, wire.Marshal(w.have()))
+}
+
+// hasOwnNews reports whether a receipt would say more than what this device has got.
+func (w *Writer) hasOwnNews() bool {
+	facts := w.facts
 	orderUnposted := w.backlog.stored.Order < w.backlog.provenIndex() && w.backlog.stored.Order+1 >= facts.Log().First()
 	isIdleHost := w.signals.scanAt == 0 && w.isLastHost()
 	hasRecords := isIdleHost && orderUnposted && w.areRecordsNews()
@@ -166,7 +177,7 @@ func (w *Writer) needsReceipt() bool {
 	if w.sides.currentSideNews().adds(w.stored.SidePosted) || w.rejoins.keyFrameToPost(false) != nil {
 		return true
 	}
-	return w.hasUnpostedRead() || w.received && !bytes.Equal(w.lastHave, wire.Marshal(w.have()))
+	return w.hasUnpostedRead()
 }
 
 // areRecordsNews reports whether a host's unposted records are worth a letter. A single voter writes some at each
@@ -195,7 +206,9 @@ var receiptBackoff = timing.Backoff[int64]{Min: minReceiptDelay, Max: maxReceipt
 func (w *Writer) scheduleReceipt() {
 	now := w.now()
 	isAwaited := w.hasNewMessage || w.hasUnpostedRead()
-	mayHurry := isAwaited || w.hasUnannouncedEvent()
+	members := int64(len(w.facts.State().Members))
+	isInCrowd := members > crowdSize && !w.facts.State().Votes(w.facts.Self())
+	mayHurry := isAwaited || w.hasUnannouncedEvent() || isInCrowd && w.hasOwnNews()
 	if w.signals.due || w.receiptAt > now && !mayHurry {
 		return
 	}
@@ -207,13 +220,16 @@ func (w *Writer) scheduleReceipt() {
 	if w.hasUnannouncedEvent() {
 		pause = min(pause, maxMarkDelay)
 	}
-	spread := int64(len(w.facts.State().Members)) * tickDelayPerMember
+	spread := members * tickDelayPerMember
 	if isAwaited {
 		pause = min(pause, max(maxTickDelay, spread))
 	}
 	at := w.receiptedAt + pause
 	if w.received && !w.peers.AnyMemberConnected() { // the last letter of a conversation follows it soon
 		at = min(at, w.signals.postedAt+max(maxOrderDelay, spread))
+	}
+	if isInCrowd && !mayHurry {
+		at = max(at, w.signals.postedAt+members*crowdDelay)
 	}
 	w.receiptAt = session.Earlier(w.receiptAt, max(now+minReceiptDelay/2, at, w.signals.postedAt+postBackoff.Delay(w.signals.failures)))
 	if w.receiptAt > now {

@@ -116,7 +116,8 @@ func (in *inbox) apply(l *letter) (done bool) {
 	if len(fresh) > 0 && in.stepEvents(l.from, &wire.Events{Events: fresh}) != nil {
 		fresh = nil // a retry would fail too
 	}
-	if len(fresh) > 0 {
+	isCrowd := len(facts.State().Members) > crowdSize
+	if len(fresh) > 0 && (!isCrowd || slices.ContainsFunc(fresh, isNoCommit)) {
 		in.writer.recordNewMessage()
 	}
 	if l.Order != nil && in.applyOrder(l) {
@@ -125,6 +126,11 @@ func (in *inbox) apply(l *letter) (done bool) {
 	in.openDispatches(l)
 	l.Events = slices.DeleteFunc(fresh, func(raw *wire.Event) bool { return !in.lacks(raw) })
 	return len(l.Events) == 0 && l.Order == nil && !in.awaitsKeys(l)
+}
+
+func isNoCommit(raw *wire.Event) bool {
+	e, err := wire.ReadEvent(raw)
+	return err != nil || e.Kind != demes.KindCommit
 }
 
 // recordMetadata applies the parts of a letter (mailbox message) other than events and log entries. These are the
