@@ -114,7 +114,9 @@ func (mc *MovingChats) IsDeleted(id demes.ChatID) bool { return mc.cfg.Chats.IsD
 
 func (mc *MovingChats) HasOwnLinks(ctx context.Context, id demes.ChatID) bool {
 	open, _ := mc.cfg.Invites(ctx, id) // a chat that cannot be read waits
-	isOwnLink := func(i demes.OpenInviteView) bool { return i.By.Device == mc.cfg.Me.Device.String() && !i.Keeper && !i.Lasting }
+	isOwnLink := func(i demes.OpenInviteView) bool {
+		return i.By.Device == mc.cfg.Me.Device.String() && !i.Keeper && !i.Lasting
+	}
 	return slices.ContainsFunc(open, isOwnLink)
 }
 
