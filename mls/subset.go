@@ -9,8 +9,8 @@ import (
 // subsetLabel separates these ciphertexts from the others that are encrypted to the keys of the tree.
 const subsetLabel = "SubsetMessage"
 
-// MaxCover bounds the nodes to which one message is encrypted. With X-Wing, their ciphertexts take 37 KB.
-const MaxCover = 32
+// MaxCover bounds the nodes to which one message is encrypted. With X-Wing, their ciphertexts take 117 KB.
+const MaxCover = 100
 
 // nodeCiphertext is a plaintext that is encrypted to the key of one node of the tree.
 type nodeCiphertext struct {

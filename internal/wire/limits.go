@@ -24,7 +24,7 @@ const (
 	// encryption and padding.
 	MaxSealing = demes.MaxEventBody + 4<<10
 	// MaxRestriction is the most that a restricted payload adds to its MLS message: a key for mls.MaxCover nodes.
-	MaxRestriction = 40 << 10
+	MaxRestriction = 120 << 10
 	// MaxBatch is the size of the parts in which the settled log is sent.
 	MaxBatch = 256 << 10
 

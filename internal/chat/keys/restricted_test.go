@@ -74,7 +74,7 @@ func TestTheLargestRestrictedPayloadIsWithinItsLimit(t *testing.T) {
 	reader, text := sessiontest.As(s, s.A[3]).Keys(), strings.Repeat("a", demes.MaxText+512)
 	sealed := seal(t, duringRemoval(t, s, s.A[2], s.A[1]), text)
 
-	if added := len(sealed) - len(text); added < 32<<10 || added > wire.MaxRestriction {
+	if added := len(sealed) - len(text); added < 100<<10 || added > wire.MaxRestriction {
 		t.Errorf("sealing adds %d bytes, want most of %d", added, wire.MaxRestriction)
 	}
 	if _, err := wire.OpenEvent(wire.PutEvent(s.Write(s.A[2], s.Draft(s.A[2], demes.KindMessage, sealed)))); err != nil {

@@ -184,6 +184,8 @@ func (n *Memos) WakeState() demes.WakeState {
 	switch {
 	case !isSubscribed || n.wish.IsLimited || n.isMuted():
 		return ""
+	case n.Pusher().IsZero() && n.mailbox.UsesServer(): // a newcomer has yet to get its offer
+		return ""
 	case n.Pusher().IsZero():
 		return demes.WokenByNobody
 	}

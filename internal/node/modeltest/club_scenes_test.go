@@ -44,7 +44,6 @@ func TestAMutedAdminIsWokenForAnApprovalOnlyIfAllAre(t *testing.T) {
 }
 
 func TestAllOfAClubLoseTheTextsOfARemovedPerson(t *testing.T) {
-	skipIfKnown(t)
 	clubScene(t, clubPlan{approval: true, steady: steadyNever}, func(c *club) {
 		_ = c.fill(clubSize) && c.finish(c.beginNewAdmin()) && c.finish(c.beginNewFounder()) && c.finish(c.beginExpulsion())
 	})

@@ -258,9 +258,6 @@ func (f *familyWorld) liveAsClub() {
 	urn := []func() undertaking{
 		c.beginText, c.beginMention, c.beginMentionOfAll, c.beginFirstMessage, c.beginGuest, c.beginExpulsion, c.beginNewAdmin, c.beginNewFounder,
 	}
-	if c.steady == steadyNever { // TestAllOfAClubLoseTheTextsOfARemovedPerson fails
-		urn = slices.Delete(urn, 5, 6) // beginExpulsion
-	}
 	c.Shuffle(len(urn), func(i, j int) { urn[i], urn[j] = urn[j], urn[i] })
 	for _, begin := range append(urn[:clubRounds-1], c.beginGuest) {
 		c.pass(time.Duration(1+c.IntN(60)) * time.Minute)

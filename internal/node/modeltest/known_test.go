@@ -6,9 +6,7 @@ import (
 )
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
-var knownFailures = map[string]string{
-	"TestAllOfAClubLoseTheTextsOfARemovedPerson": "the last phones to open have the removal, and still show the deleted text",
-}
+var knownFailures = map[string]string{}
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
 func skipIfKnown(t *testing.T) {
