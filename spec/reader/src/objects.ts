@@ -35,10 +35,13 @@ function signatureFits({ body, signature }: Event, device: Hex): boolean {
 
 const hasContent = (kind: number) => kind === Kind.message || kind === Kind.amend
 
-function payloadLimit(kind: number): number {
+const RESTRICTED_PREFIX = "00010002" + "00".repeat(9) + "01"
+
+function payloadLimit(kind: number, payload: Hex): number {
   if (kind === Kind.commit) return 1740 * KiB
   if (kind === Kind.found) return 1024 * KiB
-  return hasContent(kind) ? 20 * KiB : 8 * KiB
+  if (!hasContent(kind)) return 8 * KiB
+  return payload.startsWith(RESTRICTED_PREFIX) ? 140 * KiB : 20 * KiB
 }
 
 /** Throws if the event is malformed. */
@@ -54,7 +57,7 @@ export function checkEvent(event: Event): CheckedEvent {
     need(id(mark.device) > last && mark.device !== device && mark.seq > 0n, "bad dependencies")
     last = mark.device
   }
-  need(size(event.payload) <= payloadLimit(body.kind), "the payload is too large")
+  need(size(event.payload) <= payloadLimit(body.kind, event.payload), "the payload is too large")
   const dropped = event.payload === "" && hasContent(body.kind)
   need(dropped || sha256(event.payload) === body.payload_hash, "wrong hash of the payload")
   need(signatureFits(event, device), "wrong signature")
