@@ -51,8 +51,6 @@ func (h *Hosting) mayBeSteady(d demes.DeviceID) bool {
 	return m.IsEligible() && !m.IsBrowser() && !h.roster.IsOut(d)
 }
 
-func (h *Hosting) isSteady() bool { return h.SteadyHost() == h.facts.Self() }
-
 // MakeSteady names a device as the steady host. It gets the vote when it is next connected to the only voter.
 func (h *Hosting) MakeSteady(d demes.DeviceID) error {
 	state := h.facts.State()

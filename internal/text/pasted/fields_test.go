@@ -37,8 +37,8 @@ func filled[M proto.Message](t *testing.T, message M) M {
 func fullLinks(t *testing.T) map[Kind]string {
 	t.Helper()
 	secret, contacts := make([]byte, 16), []*wire.Contact{{Device: make([]byte, 32)}}
-	invite := filled(t, &wire.Link{Secret: secret, Contacts: contacts})
-	invite.Private = false // only an offer has it, which is never text
+	invite := filled(t, &wire.Link{Secret: secret, Contacts: contacts, Prekeys: [][]byte{{1}}})
+	invite.Private, invite.Prekeys = false, nil // only an offer has them, which is never text
 	return map[Kind]string{
 		Invite: wire.PutLink(invite),
 		Device: wire.PutDeviceLink(filled(t, &wire.DeviceLink{Secret: secret, Contacts: contacts})),
