@@ -108,3 +108,18 @@ func TestAMailboxThatRelease8HadOffIsReadOnceMore(t *testing.T) {
 		t.Errorf("the leads are %+v, want the interim box", again.stored.Leads)
 	}
 }
+
+// Updated members may have posted an offer to its annex, which the earlier release has read past.
+func TestTheFirstRunAfterAnUpdateReadsTheBoxFromItsStart(t *testing.T) {
+	m := legacyMailbox(t)
+	m.boxes.setEnabled(true)
+	m.numbering.Last = 1
+	cursor := func() map[string]int64 { boxes := m.Plan().Boxes; return boxes[len(boxes)-1].Cursor }
+	if got := cursor(); got != nil {
+		t.Errorf("it reads on from %v", got)
+	}
+	m.numbering.recordPosted(2, 0)
+	if cursor() == nil {
+		t.Error("later runs read from the start too")
+	}
+}

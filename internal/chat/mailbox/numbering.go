@@ -26,4 +26,9 @@ func (n *numbering) recordPosted(number, marked uint64) {
 	n.Last, n.Marked, n.LastRelease = number, marked, wire.Release
 }
 
+// isLastOutdated reports whether an earlier protocol has written this device's last letter.
+func (n *numbering) isLastOutdated() bool {
+	return n.Last != 0 && wire.IsOutdated(&wire.Version{Release: n.LastRelease})
+}
+
 func (n *numbering) reset() { *n = numbering{} }

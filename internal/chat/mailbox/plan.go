@@ -33,7 +33,11 @@ func (m *Mailbox) Plan() Plan {
 	week := weekOf(m.wall())
 	add := func(b *box) {
 		first := max(b.Week+wire.SecretWeeks, week+1) - wire.SecretWeeks
-		one := Box{ID: b.ID, Relays: b.Relays, Spares: m.boxes.sparesFor(b), Secrets: []demes.Hash{b.secretIn(first)}, Position: b.Position}
+		position := b.Position
+		if m.numbering.isLastOutdated() { // that release has read no annex
+			position = Position{Own: b.Own}
+		}
+		one := Box{ID: b.ID, Relays: b.Relays, Spares: m.boxes.sparesFor(b), Secrets: []demes.Hash{b.secretIn(first)}, Position: position}
 		for w := first; w <= week; w++ { // another clock may be a week ahead
 			one.Secrets = append(one.Secrets, wire.NextSecret(one.Secrets[len(one.Secrets)-1]))
 		}

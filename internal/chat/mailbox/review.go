@@ -3,7 +3,6 @@ package mailbox
 import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Review does the periodic work for messaging through store-and-forward relays: it rotates secrets, refreshes the
@@ -149,7 +148,7 @@ func (m *Mailbox) checkLastLetter() {
 // repeatAfterUpdate posts this device's votes and requests again if its last letter is of an earlier protocol. The
 // new letter also tells the others that it has updated.
 func (m *Mailbox) repeatAfterUpdate() {
-	if m.numbering.Last == 0 || !wire.IsOutdated(&wire.Version{Release: m.numbering.LastRelease}) {
+	if !m.numbering.isLastOutdated() {
 		return
 	}
 	m.catchUp.repeatResend()
