@@ -120,11 +120,13 @@ func (p *Prekeys) review(homes []*runner.Runner) error {
 func (p *Prekeys) homeOf(person demes.AccountID) (r *runner.Runner, server demes.DeviceID, devices []demes.DeviceID) {
 	for _, r := range p.cfg.Chats.All() {
 		server, isHome := homeServerOf(r)
-		readers := p.cfg.Directory.MailReaders(r)
-		devices := slices.DeleteFunc(demes.SortedDevices(readers), func(d demes.DeviceID) bool {
-			return readers[d] != person || r.Summary().Find(d).IsBeingRemoved
-		})
-		if isHome && len(devices) > 0 {
+		var devices []demes.DeviceID
+		for m := range r.Summary().People {
+			if m.Account == person && !m.IsLeaving && !m.IsBeingRemoved {
+				devices = append(devices, m.Device)
+			}
+		}
+		if isHome && len(devices) > 0 && len(p.cfg.Directory.MailReaders(r)) > 0 {
 			return r, server, devices
 		}
 	}

@@ -64,6 +64,7 @@ type key struct {
 	Prekey   []byte       `json:",omitempty"` // its letter
 	Chat     demes.ChatID `json:",omitzero"`  // in its place, from format 6: the one chat that it is for
 	MadeAt   int64        `json:",omitempty"` // Unix ms
+	Name     string       `json:",omitempty"` // the user's, as the prekey has it
 	IsUsed   bool         `json:",omitempty"`
 }
 
@@ -151,31 +152,25 @@ func (r *Ring) KeysFor(link *wire.Link) []byte {
 	return nil
 }
 
-// Renew makes a prekey if the current one is missing, used or old, or has another name. It reports whether it did.
+// Renew makes a prekey if the current one is missing, used or old, or has another name. It then erases those that admit
+// nobody any more. It reports whether it made one.
 func (r *Ring) Renew() (isNew bool, _ error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	current := r.current()
 	age := r.cfg.Now().Wall - current.MadeAt
 	isFresh := current.Prekey != nil && !current.IsUsed && -day < age && age < maxAge
-	if isFresh && nameIn(current.Prekey) == r.cfg.Name() {
+	if isFresh && current.Name == r.cfg.Name() {
 		return false, nil
 	}
 	made, err := r.make()
 	if err != nil {
 		return false, err
 	}
-	excess := max(0, len(r.all)+1-maxKeys)
-	return true, r.save(append(slices.Clone(r.all[excess:]), made), excess > 0)
-}
-
-// nameIn returns the name in a prekey of this device.
-func nameIn(raw []byte) string {
-	letter, body, request := &wire.Letter{}, &wire.LetterBody{}, &wire.JoinBody{}
-	_ = wire.Unmarshal(raw, letter) // this device has made it
-	_ = wire.Unmarshal(letter.GetBody(), body)
-	_ = wire.Unmarshal(body.GetJoin().GetRequest().GetBody(), request)
-	return request.GetName()
+	// Prune waits for all servers, which may never come.
+	next := slices.DeleteFunc(slices.Clone(r.all), func(k key) bool { return k.Prekey != nil && k.MadeAt+lifetime <= made.MadeAt })
+	next = next[max(0, len(next)+1-maxKeys):]
+	return true, r.save(append(next, made), len(next) < len(r.all))
 }
 
 func (r *Ring) make() (key, error) {
@@ -184,14 +179,14 @@ func (r *Ring) make() (key, error) {
 	if err != nil {
 		return key{}, fmt.Errorf("make a prekey: %w", err)
 	}
-	k := key{NotAfter: now + lifetime, MadeAt: now}
+	k := key{NotAfter: now + lifetime, MadeAt: now, Name: r.cfg.Name()}
 	k.Keys, err = secrets.MarshalBinary()
 	if err != nil {
 		return key{}, fmt.Errorf("make a prekey: %w", err)
 	}
 	keyPackage := secrets.KeyPackage.Bytes()
 	sum := demes.Sum(keyPackage)
-	body := &wire.JoinBody{Prekey: true, Cert: cfg.Cert, Name: r.cfg.Name(), KeyPackageHash: sum[:], NotAfterMs: k.NotAfter, Rules: wire.Rules}
+	body := &wire.JoinBody{Prekey: true, Cert: cfg.Cert, Name: k.Name, KeyPackageHash: sum[:], NotAfterMs: k.NotAfter, Rules: wire.Rules}
 	if r.cfg.IsBrowser {
 		body.Addresses = []string{wire.BrowserAddress}
 	}

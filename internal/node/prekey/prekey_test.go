@@ -113,3 +113,13 @@ func TestACopyUsesNoSecretOfTheOriginal(t *testing.T) {
 		t.Error("a copy has the original's prekey")
 	}
 }
+
+func TestAnExpiredPrekeyIsErasedAlthoughNoServerAnswers(t *testing.T) {
+	p := newPhone(t)
+	first := p.renew()
+	p.now += lifetime
+	p.renew()
+	if p.stores(first) {
+		t.Error("the disk still has it")
+	}
+}
