@@ -208,7 +208,8 @@ func (w *Writer) scheduleReceipt() {
 	isAwaited := w.hasNewMessage || w.hasUnpostedRead()
 	members := int64(len(w.facts.State().Members))
 	isInCrowd := members > crowdSize && !w.facts.State().Votes(w.facts.Self())
-	mayHurry := isAwaited || w.hasUnannouncedEvent() || isInCrowd && w.hasOwnNews()
+	endsCrowdDelay := isInCrowd && w.hasOwnNews()
+	mayHurry := isAwaited || w.hasUnannouncedEvent() || endsCrowdDelay
 	if w.signals.due || w.receiptAt > now && !mayHurry {
 		return
 	}
@@ -228,7 +229,7 @@ func (w *Writer) scheduleReceipt() {
 	if w.received && !w.peers.AnyMemberConnected() { // the last letter of a conversation follows it soon
 		at = min(at, w.signals.postedAt+max(maxOrderDelay, spread))
 	}
-	if isInCrowd && !mayHurry {
+	if isInCrowd && !mayHurry && w.signals.postedAt != 0 {
 		at = max(at, w.signals.postedAt+members*crowdDelay)
 	}
 	w.receiptAt = session.Earlier(w.receiptAt, max(now+minReceiptDelay/2, at, w.signals.postedAt+postBackoff.Delay(w.signals.failures)))
