@@ -279,7 +279,8 @@ func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*route.Answ
 	var uses, seconds int
 	if body := in.Body; body != nil {
 		hasLimits, hasLastingOptions := body.Uses != 0 || body.ExpiresIn != 0, body.Approval != nil || body.Reset
-		if body.Lasting && hasLimits || !body.Lasting && hasLastingOptions {
+		limitsLasting, misusesOptions := body.Lasting && hasLimits, !body.Lasting && hasLastingOptions
+		if limitsLasting || misusesOptions {
 			return nil, demes.Problem(demes.CodeBadInput, "These choices do not go together", "Only a lasting link has approval and can be reset. Its uses and time are fixed.")
 		}
 		if body.Lasting {

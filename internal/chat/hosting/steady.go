@@ -94,7 +94,8 @@ func (h *Hosting) endSteady(to *demes.DeviceID) error {
 // handOverToSteady begins to pass the only vote to the steady host, if that is connected.
 func (h *Hosting) handOverToSteady() {
 	steady := h.SteadyHost()
-	if steady.IsZero() || steady == h.facts.Self() || !h.successor.IsZero() || !h.votesAlone() {
+	isElsewhere, isHandingOver := !steady.IsZero() && steady != h.facts.Self(), !h.successor.IsZero()
+	if !isElsewhere || isHandingOver || !h.votesAlone() {
 		return
 	}
 	if h.hasJustHosted(steady) { // the withdrawal of the choice may still be on its way
@@ -117,5 +118,6 @@ func (h *Hosting) RecordGuest(askedMs int64) {
 func (h *Hosting) NeedsSteadyHost() bool {
 	state := h.facts.State()
 	votesByPhone := len(state.Council) == 1 && state.Members[state.Council[0]].IsBrowser()
-	return h.hasDelayedGuest && votesByPhone && state.LinksBrowsers() && h.roster.HasAdminRights(h.facts.Self(), 0)
+	wouldHelp := h.hasDelayedGuest && votesByPhone && state.LinksBrowsers()
+	return wouldHelp && h.roster.HasAdminRights(h.facts.Self(), 0)
 }

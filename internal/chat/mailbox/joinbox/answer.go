@@ -50,7 +50,8 @@ func (b *Boxes) answer(one *Guest) (isDone bool) {
 	}
 	isBelieved := slices.Contains(believes, self) || len(believes) == 0 && join.OwnInvite
 	// The devices that a guest believes may be lost: a chat that has continued without one retains it as a member.
-	isOrphaned := len(one.Letter.GetBelievesAccounts()) == 0 && !ask.GetReturns() && len(believes) > 0 && !slices.ContainsFunc(believes, b.peers.IsConnected)
+	believesOnlyDevices := len(believes) > 0 && len(one.Letter.GetBelievesAccounts()) == 0 && !ask.GetReturns()
+	isOrphaned := believesOnlyDevices && !slices.ContainsFunc(believes, b.peers.IsConnected)
 	switch {
 	case !isBelieved && isFinal(ask, reply) && isOrphaned:
 		return b.adviseNewLink(one, believes)
