@@ -53,6 +53,7 @@ var known = []deliberate{
 		"answer Chat.next_sees_all", "answer OpenInvite.past", "answer Settings.without_past",
 		"request InviteInputBody.history", "request InviteInputBody.without_past", "request PeopleInputBody.history",
 	}},
+	{GoFile, "`mls.MaxCover`", []string{"mls.MaxCover"}},
 	{GoFile, "`NextSeesAll`", []string{"demes.ChatView.NextSeesAll", "demes.SettingsView.WithoutPast", "demes.OpenInviteView.Past"}},
 }
 
