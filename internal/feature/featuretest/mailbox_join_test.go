@@ -267,7 +267,7 @@ func TestAHistoryAboveOneEnclosureArrivesByMail(t *testing.T) {
 			}
 		})
 		w.joinByMail(ann, bo)
-		w.visit(ann, w.says(ann, "Hello"))
+		w.visit(ann, w.says(ann, "Hello"), pause(time.Minute)) // the parts and their labels exceed two bursts at a public relay
 		w.visit(bo, w.sees(bo, append(want, "Hello")...))
 	})
 }

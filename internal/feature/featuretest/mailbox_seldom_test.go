@@ -7,8 +7,11 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/nostr"
 	"github.com/demes-chat/demes/internal/nostr/nip01"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // withAdmittedGuest runs a test in which Ann has just welcomed Cy, who has not read that.
@@ -37,8 +40,8 @@ func TestAWelcomeWaitsUntilItsGuestHasArrived(t *testing.T) {
 		first := w.relays[0].Events()
 		holdsWelcomes := func(want int) { // of the first boxes, only the invite's keeps its secret for months
 			t.Helper()
-			if got := len(w.relays[0].Events()) - len(inOtherBoxes(w.relays[0].Events(), first)); got != want {
-				t.Errorf("the invite's box has %d notes, want %d", got, want)
+			if got := len(w.relays[0].Events()) - len(inOtherBoxes(w.relays[0].Events(), first)); got != 2*want {
+				t.Errorf("the invite's box and its annex have %d notes, want %d welcomes and their labels", got, want)
 			}
 		}
 		w.weekly(8, ann, bo)
@@ -120,6 +123,18 @@ func TestADraftReachesASeldomUsedDeviceAtTheSecondVisit(t *testing.T) {
 	})
 }
 
+// welcomeNotes returns the notes in a guest's annex of an invite's box.
+func (w *mailWorld) welcomeNotes(link string, guest *nodetest.Person) []nip01.Event {
+	key, err := invites.Key(link)
+	w.must(err)
+	secret := wire.AnnexSecret(wire.InviteSecret(w.chat, key[:]), guest.DeviceID)
+	opener := nostr.NewOpener(nostr.Secret(secret))
+	return slices.DeleteFunc(w.relays[0].Events(), func(e nip01.Event) bool {
+		_, opens := opener.Open(&e, &nostr.Fragments{})
+		return !opens
+	})
+}
+
 func TestEarlierMessagesWaitForAGuestWhoGotOnlyTheWelcome(t *testing.T) {
 	longtest.Only(t)
 	for name, hasHistory := range map[string]bool{"history": true, "prologue": false} {
@@ -135,12 +150,11 @@ func TestEarlierMessagesWaitForAGuestWhoGotOnlyTheWelcome(t *testing.T) {
 						link = w.invite(ann, 1)
 					}
 				})
-				earlier := w.relays[0].Events()
 				w.visit(cy, func() { w.join(cy, link) })
 				w.visit(ann)
-				inInviteBox := inOtherBoxes(w.relays[0].Events(), earlier)
+				welcome := w.welcomeNotes(link, cy)
 				w.forget()
-				w.relays[0].Store(inInviteBox...)
+				w.relays[0].Store(welcome...)
 				w.visit(cy, w.sees(cy), pause(time.Minute))
 				w.weekly(8, bo, ann)
 				w.visit(cy, w.sees(cy, "First"))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node/admission"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -55,6 +56,9 @@ var withoutRow = map[string]string{
 	"board":  "its fields have rows",
 	"anew":   "the founder writes it in a new chat, as its only voter",
 
+	"mentions":       "it is a part of an edit",
+	"approval":       "it shows as the join that it allows",
+	"steady_host":    "only a chat with one voter has it",
 	"timer_s":        "only a private chat has it: see TestBothSetThePrivateChatsTimer in featuretest",
 	"timer_asked_by": "it is no change",
 }
@@ -152,7 +156,21 @@ func (h *hostless) memberRows() []pendingRow {
 	showsLeave := func(r *resident) bool {
 		return r.view().Phase == demes.PhaseLeft || hasPendingLine(demes.ChangeLeft)(r)
 	}
+	makeLasting := func() error {
+		_, err := ben.InviteLasting(ctx, id, admission.LastingOptions{})
+		return err
+	}
+	showsLasting := func(r *resident) bool {
+		if r == ben {
+			_, err := r.LastingLink(ctx, id)
+			return err == nil
+		}
+		open, err := r.Invites(ctx, id)
+		h.must(err)
+		return slices.ContainsFunc(open, func(v demes.OpenInviteView) bool { return v.Lasting })
+	}
 	return []pendingRow{
+		{"link_secret", makeLasting, showsLasting},
 		{"invite", func() error { invite = ben.InviteID(h.makeLink(ben)); return nil }, listsInvite},
 		{"revoke", func() error { return ben.CancelInvite(ctx, id, invite) }, func(r *resident) bool { return !listsInvite(r) }},
 		{"role", func() error { return ben.SetRole(ctx, id, h.witness.owner.account, demes.RoleAdmin) }, showsRole},
