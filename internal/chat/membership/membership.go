@@ -123,22 +123,10 @@ func (m *Membership) Remove(device demes.DeviceID) error {
 	if keeper := m.facts.State().Keepers[device]; keeper != nil {
 		return m.joinServer.removeKeeper(keeper)
 	}
-	target, me := m.facts.State().Members[device], m.facts.State().Members[m.facts.Self()]
-	switch {
-	case target == nil || me == nil:
-		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
-	case device == m.facts.Self():
-		return demes.Problem(demes.CodeBadInput, "You cannot remove yourself", "To go, leave the chat.")
-	case target.Account != me.Account && target.Role == demes.RoleFounder:
-		return demes.Problem(demes.CodeNotAllowed, "Nobody can remove the founder", "You can leave the chat yourself. To go on without them, start the group anew.")
-	case !ledger.MayRemove(me, target) && target.Role == demes.RoleAdmin:
-		return feature.NeedsRole(demes.RoleFounder, demes.Problem(demes.CodeNotAllowed, "Only the founder can remove an admin", "Ask the founder."))
-	case !ledger.MayRemove(me, target):
-		return feature.NeedsRole(demes.RoleAdmin, demes.Problem(demes.CodeNotAllowed, "You may not remove this member", "Ask the founder or an admin."))
-	}
-	if err := m.outbox.CheckWritable(); err != nil {
+	if err := m.CheckRemoval(device); err != nil {
 		return err
 	}
+	target, me := m.facts.State().Members[device], m.facts.State().Members[m.facts.Self()]
 	person := outranks(me, target)
 	removals := m.roster.Removals(target, person, m.facts.Self())
 	if target.Account == me.Account {
@@ -157,6 +145,24 @@ func (m *Membership) Remove(device demes.DeviceID) error {
 		}
 	}
 	return nil
+}
+
+// CheckRemoval returns a user-facing error if the user cannot remove a member's device now.
+func (m *Membership) CheckRemoval(device demes.DeviceID) error {
+	target, me := m.facts.State().Members[device], m.facts.State().Members[m.facts.Self()]
+	switch {
+	case target == nil || me == nil:
+		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
+	case device == m.facts.Self():
+		return demes.Problem(demes.CodeBadInput, "You cannot remove yourself", "To go, leave the chat.")
+	case target.Account != me.Account && target.Role == demes.RoleFounder:
+		return demes.Problem(demes.CodeNotAllowed, "Nobody can remove the founder", "You can leave the chat yourself. To go on without them, start the group anew.")
+	case !ledger.MayRemove(me, target) && target.Role == demes.RoleAdmin:
+		return feature.NeedsRole(demes.RoleFounder, demes.Problem(demes.CodeNotAllowed, "Only the founder can remove an admin", "Ask the founder."))
+	case !ledger.MayRemove(me, target):
+		return feature.NeedsRole(demes.RoleAdmin, demes.Problem(demes.CodeNotAllowed, "You may not remove this member", "Ask the founder or an admin."))
+	}
+	return m.outbox.CheckWritable()
 }
 
 // outranks reports whether the actor has a higher role than the target and belongs to another account. If so, the

@@ -21,39 +21,63 @@ type ExpelOptions struct {
 }
 
 // Expel is RemoveMember with options, which apply only to another person. A failure in one further group does not spare
-// the others.
+// the others. The given chat comes last, so that a call that a crash has cut off can be repeated.
 func (o *ChatOps) Expel(ctx context.Context, id demes.ChatID, device demes.DeviceID, options ExpelOptions) error {
 	if options == (ExpelOptions{}) {
 		return o.RemoveMember(ctx, id, device)
 	}
-	account, err := o.cfg.Chats.Query(ctx, id, nil, func(c *chat.Chat) (demes.AccountID, error) { return c.Facts().State().AccountOf(device), nil })
+	account, err := o.cfg.Chats.Query(ctx, id, nil, func(c *chat.Chat) (demes.AccountID, error) { return personToExpel(c, device) })
 	if err != nil {
 		return err
 	}
-	if account == (demes.AccountID{}) || account == o.cfg.Me.Account {
-		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
-	}
-	if err := o.RemoveMember(ctx, id, device); err != nil {
-		return err
-	}
-	removedFrom := []demes.ChatID{id}
 	for _, r := range o.cfg.Chats.All() {
-		if !options.Everywhere || r.ID == id {
-			continue
+		if options.Everywhere && r.ID != id {
+			err = errors.Join(err, o.expelFromOther(ctx, r, account, options))
 		}
-		there, unreadable := r.Query(ctx, nil, func(c *chat.Chat) (demes.DeviceID, error) { return removableDevice(c, account), nil })
-		if unreadable != nil || there.IsZero() { // a chat that has stopped removes nobody
-			continue
-		}
-		failure := o.RemoveMember(ctx, r.ID, there)
-		if failure == nil {
-			removedFrom = append(removedFrom, r.ID)
-		}
-		err = errors.Join(err, failure)
 	}
-	for _, group := range removedFrom {
-		if options.DeleteMessages {
-			err = errors.Join(err, o.deleteMessagesOf(ctx, group, account))
+	if failure := o.expelFrom(ctx, id, account, device, options); failure != nil {
+		return failure
+	}
+	return err
+}
+
+// personToExpel returns the account of a device, if that is another person's whom the user can remove now.
+func personToExpel(c *chat.Chat, device demes.DeviceID) (demes.AccountID, error) {
+	state := c.Facts().State()
+	account := state.AccountOf(device)
+	if account == (demes.AccountID{}) || account == state.AccountOf(c.Facts().Self()) {
+		return account, demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
+	}
+	if err := runner.CheckMember(c); err != nil {
+		return account, err
+	}
+	return account, c.Membership().CheckRemoval(device)
+}
+
+// expelFromOther cancels a person's invitations to a further group and removes them from it, as far as the user may.
+func (o *ChatOps) expelFromOther(ctx context.Context, r *runner.Runner, account demes.AccountID, options ExpelOptions) error {
+	var failure error // only the chat's goroutine writes it
+	there, unreadable := r.Query(ctx, func(c *chat.Chat, now demes.Now) error {
+		failure = cancelInvitations(c.At(now), account)
+		return nil
+	}, func(c *chat.Chat) (demes.DeviceID, error) { return removableDevice(c, account), nil })
+	switch {
+	case unreadable != nil: // a chat that has stopped admits and removes nobody
+		return nil
+	case there.IsZero():
+		return failure
+	}
+	return errors.Join(failure, o.expelFrom(ctx, r.ID, account, there, options))
+}
+
+// cancelInvitations cancels the invites by name for an account, if the chat is a group and the user may do that.
+func cancelInvitations(c *chat.Chat, account demes.AccountID) (err error) {
+	if c.Roster().IsPrivate() || c.Outbox().CheckWritable() != nil {
+		return nil
+	}
+	for _, invite := range c.Membership().Invites() {
+		if invite.Guest == account && c.Membership().MayRevoke(c.Facts().Self(), &invite.Invite) {
+			err = errors.Join(err, c.Membership().CancelInvite(invite))
 		}
 	}
 	return err
@@ -70,34 +94,68 @@ func removableDevice(c *chat.Chat, account demes.AccountID) demes.DeviceID {
 	return target.Device
 }
 
-// deleteMessagesOf deletes a person's messages for everyone, newest first.
-func (o *ChatOps) deleteMessagesOf(ctx context.Context, id demes.ChatID, account demes.AccountID) error {
-	for before := uint64(0); before != 1; {
-		next := uint64(1) // only the chat's goroutine writes it
-		err := o.cfg.Chats.Change(ctx, id, func(r *runner.Runner, c *chat.Chat, now demes.Now) error {
-			page, err := r.Messages.Page(c, 0, before, deletionPage)
-			if err != nil {
-				return err
-			}
-			if oldest := slices.IndexFunc(page.Messages, func(m demes.MessageView) bool { return m.Position != nil }); oldest >= 0 {
-				next = *page.Messages[oldest].Position
-			}
-			for _, m := range page.Messages {
-				target, unreadable := demes.ParseEventID(m.ID)
-				isTheirs := unreadable == nil && c.Roster().PersonOf(target.Device) == account
-				if !isTheirs || m.Deleted || m.State == demes.StateFailed {
-					continue
-				}
-				if err := c.At(now).Outbox().Delete(target); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
+// expelFrom removes a person from one chat. The removal and the deletions are stored in one turn, so no crash parts them.
+func (o *ChatOps) expelFrom(ctx context.Context, id demes.ChatID, account demes.AccountID, device demes.DeviceID, options ExpelOptions) error {
+	if !options.DeleteMessages {
+		return o.RemoveMember(ctx, id, device)
+	}
+	found, err := o.findMessagesOf(ctx, id, account)
+	if err != nil {
+		return err
+	}
+	return o.cfg.Chats.Change(ctx, id, func(r *runner.Runner, c *chat.Chat, now demes.Now) error {
+		newest, err := scanPage(r, c, account, 0) // some may have arrived since
 		if err != nil {
 			return err
 		}
-		before = next
+		if err := c.Remove(now, device); err != nil {
+			return err
+		}
+		targets := slices.Concat(found, newest.theirs)
+		slices.SortFunc(targets, demes.EventID.Compare)
+		for _, target := range slices.Backward(slices.Compact(targets)) {
+			if err := c.Outbox().Delete(target); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// findMessagesOf returns a person's messages that are not deleted. It reads one page in each turn.
+func (o *ChatOps) findMessagesOf(ctx context.Context, id demes.ChatID, account demes.AccountID) (found []demes.EventID, _ error) {
+	for before := uint64(0); before != 1; {
+		page, err := o.cfg.Chats.Read(ctx, id, func(r *runner.Runner, c *chat.Chat) (scan, error) { return scanPage(r, c, account, before) })
+		if err != nil {
+			return nil, err
+		}
+		found, before = append(found, page.theirs...), page.oldest
 	}
-	return nil
+	return found, nil
+}
+
+// scan is what a page of messages holds of one person.
+type scan struct {
+	theirs []demes.EventID
+	oldest uint64 // the page's first position; 1 if it has none
+}
+
+// scanPage scans the page before a position, or the newest one for 0.
+func scanPage(r *runner.Runner, c *chat.Chat, account demes.AccountID, before uint64) (scan, error) {
+	found := scan{oldest: 1}
+	page, err := r.Messages.Page(c, 0, before, deletionPage)
+	if err != nil {
+		return found, err
+	}
+	if at := slices.IndexFunc(page.Messages, func(m demes.MessageView) bool { return m.Position != nil }); at >= 0 {
+		found.oldest = *page.Messages[at].Position
+	}
+	for _, m := range page.Messages {
+		target, unreadable := demes.ParseEventID(m.ID)
+		isTheirs := unreadable == nil && c.Roster().PersonOf(target.Device) == account
+		if isTheirs && !m.Deleted && m.State != demes.StateFailed {
+			found.theirs = append(found.theirs, target)
+		}
+	}
+	return found, nil
 }

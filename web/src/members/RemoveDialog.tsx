@@ -8,7 +8,13 @@ import { formatList } from '../text/time'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
 
-const canRemoveFrom = (chat: Chat, account: string) => isGroup(chat) && chat.members.some((one) => one.account === account && canRemove(chat, chat.me, one))
+/** Whether the user can remove a person from a group, or withdraw their invitation to it. */
+function canRemoveFrom(chat: Chat, account: string): boolean {
+  const isAdmin = chat.members.some(({ device, role }) => device === chat.me && role !== 'member')
+  const isInvited = chat.invited?.some((one) => one.account === account) === true
+  const isRemovable = chat.members.some((one) => one.account === account && canRemove(chat, chat.me, one))
+  return isGroup(chat) && (isRemovable || (isAdmin && isInvited))
+}
 
 interface RemoveDialogProps {
   chat: Chat
