@@ -36,9 +36,10 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	switch out {
 	case ledger.Consumed:
 		c.roster.RecordDeparture(s.Event, void, c.facts.State())
-		c.membership.Settled(s.Event, void, removals)
+		spared := c.membership.Settled(s.Event, void, removals)
 		c.membership.RecordEndedInvites(s.Event, invites)
 		c.recordSettled(s, void, before)
+		c.changes.RecordFailedRemovals(spared)
 		c.proofs.Settled(s, council, slot)
 		if s.Record != nil {
 			c.voting.CouncilNamed(council, s.Term, s.Slot)

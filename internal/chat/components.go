@@ -112,6 +112,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.membership = membership.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.outbox, c.keys)
 	c.hosting = hosting.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys, c.proofs, c.elections)
 	c.hosting.SetBoard(c.metadata)
+	c.hosting.SetRoles(c.changes)
 	c.metadata.OnSteadyHostChange(func() { c.hosts.ScheduleDuties(0) })
 	c.voting = voting.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, func(index uint64, data []byte) bool { return c.audit.AcceptsEntry(index, data) })
 	c.audit = audit.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.out, c.keys, c.voting)

@@ -2733,7 +2733,7 @@ export interface components {
             former_name?: string;
             id: string;
             /** @enum {string} */
-            kind: "joined" | "left" | "removed" | "device_added" | "device_removed" | "role" | "name" | "title" | "timer" | "keeper_added" | "keeper_removed" | "started" | "history" | "admins_post" | "admins_invite" | "copies";
+            kind: "joined" | "left" | "removed" | "device_added" | "device_removed" | "role" | "name" | "title" | "timer" | "keeper_added" | "keeper_removed" | "started" | "history" | "admins_post" | "admins_invite" | "copies" | "removal_failed";
             member?: components["schemas"]["ChangePerson"];
             on?: boolean;
             /** @enum {string} */

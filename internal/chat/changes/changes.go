@@ -55,6 +55,7 @@ type record struct {
 	Changes []demes.ChangeView `json:"changes,omitempty"`
 	Undo    *memberlog.Undo    `json:"undo,omitempty"`     // restores the snapshot before the entry
 	ShownMs int64              `json:"shown_ms,omitempty"` // Unix ms to show in place of the log time; 0: none
+	Own     []demes.ChangeView `json:"own,omitempty"`      // only for this user, and never exported
 }
 
 // newRecord returns the record of an entry. Its log time may have been held back for a guest, so a later time of
@@ -73,10 +74,14 @@ func (c *Changes) newRecord(entry *journal.Entry, changes []demes.ChangeView, un
 
 // shown returns the changes with the time that users see.
 func (r record) shown() []demes.ChangeView {
-	if r.ShownMs == 0 {
-		return r.Changes
+	changes := r.Changes
+	if len(r.Own) > 0 {
+		changes = slices.Concat(changes, r.Own)
 	}
-	changes := slices.Clone(r.Changes)
+	if r.ShownMs == 0 {
+		return changes
+	}
+	changes = slices.Clone(changes)
 	for i := range changes {
 		changes[i].At = demes.ChangeTime(r.ShownMs)
 	}
@@ -356,7 +361,7 @@ func (c *Changes) set(r record) {
 		c.records = slices.Delete(c.records, at, at+1)
 		c.out.Put(recordKey(r.index), nil)
 	}
-	if len(r.Changes) > 0 || r.Undo != nil {
+	if len(r.Changes) > 0 || len(r.Own) > 0 || r.Undo != nil {
 		c.records = slices.Insert(c.records, at, r)
 		data, _ := json.Marshal(r.withoutTitle()) // see demes.ChangeTime: nothing else could fail
 		c.out.Put(recordKey(r.index), data)

@@ -126,6 +126,14 @@ func (e *Elections) RequestedAt(host demes.DeviceID) (atMs int64, found bool) {
 	return last.AtMs, last.Cause == demes.CauseRequested && wire.Device(last.Host) == host
 }
 
+// LatestIndex returns the log index of the latest election, or 0 if there was none.
+func (e *Elections) LatestIndex() uint64 {
+	if len(e.results) == 0 {
+		return 0
+	}
+	return e.results[len(e.results)-1].Index
+}
+
 // Views returns the results for display, oldest first.
 func (e *Elections) Views() (views []demes.HostChangeView) {
 	for _, r := range e.results {

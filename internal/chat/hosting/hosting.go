@@ -53,6 +53,7 @@ type Hosting struct {
 	proofs    *proof.Proofs
 	elections *elections.Elections
 	board     Board // may be nil
+	roles     Roles // may be nil
 
 	links session.PerPeer[link]
 

@@ -43,6 +43,7 @@ func (h *Hosting) ManageCouncil() {
 		h.Depart()
 	} else if h.facts.State().Live && !h.isRestoringKeys() {
 		h.handOverToSteady()
+		h.handOverToFounder()
 		h.yield()
 	}
 	switch founder := h.facts.State().Founder; {

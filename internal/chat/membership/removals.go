@@ -61,10 +61,11 @@ func (m *Membership) saveExclusions() {
 // Settled records the member removals and invite cancellations that a newly settled (committed) event causes.
 //
 // The event may be nil. voidReason says why the event had no effect, and is normally empty. removals must be the
-// result of calling RemovalsIn before the event was applied.
-func (m *Membership) Settled(e *demes.Event, voidReason string, removals []*wire.Removal) {
+// result of calling RemovalsIn before the event was applied. It returns the people whose removal by the user has failed
+// because of the event.
+func (m *Membership) Settled(e *demes.Event, voidReason string, removals []*wire.Removal) (spared []demes.AccountID) {
 	if e == nil || !e.Kind.Decides() {
-		return
+		return nil
 	}
 	m.enforced = false
 	switch {
@@ -73,30 +74,38 @@ func (m *Membership) Settled(e *demes.Event, voidReason string, removals []*wire
 	case e.Kind == demes.KindInvite && voidReason == "":
 		m.inviteSettled(e)
 	case e.Kind == demes.KindRole && voidReason == "":
-		m.dropOvertakenRemovals(e)
+		return m.dropOvertakenRemovals()
 	case e.Kind == demes.KindRevoke:
 		if key, removal, counts := m.parseRevoke(e); voidReason == "" || counts {
 			m.cancel(key, removal)
 		}
 	}
+	return nil
 }
 
-// dropOvertakenRemovals forgets the unsettled removals of admins whose remover no longer outranks them, after an admin's
-// role event or a hand-over. No commit could complete them, and this device would encrypt nothing for those admins.
-func (m *Membership) dropOvertakenRemovals(e *demes.Event) {
+// dropOvertakenRemovals forgets the unsettled removals of admins whose remover no longer outranks them, after a
+// role event. No commit could complete them, and this device would encrypt nothing for those admins.
+// It returns those of them whom the user had removed.
+func (m *Membership) dropOvertakenRemovals() (spared []demes.AccountID) {
 	members := m.facts.State().Members
-	if members[e.ID.Device].Role == demes.RoleFounder { // the founder completes such a removal
-		return
-	}
 	isOvertaken := func(r *wire.Removal) bool {
 		by, target := members[wire.Device(r.GetBy())], members[wire.Device(r.GetDevice())]
 		isOpen := r.GetPerson() && r.GetIndex() == 0 && by != nil && target != nil && !target.Leaving
 		return isOpen && target.Role != demes.RoleMember && !outranks(by, target)
 	}
-	if all := m.roster.Excluded().GetRemovals(); slices.ContainsFunc(all, isOvertaken) {
+	all := m.roster.Excluded().GetRemovals()
+	for _, r := range all {
+		account := m.roster.PersonOf(wire.Device(r.GetDevice()))
+		isOwn := m.roster.SamePerson(wire.Device(r.GetBy()), m.facts.Self())
+		if isOvertaken(r) && isOwn && !slices.Contains(spared, account) {
+			spared = append(spared, account)
+		}
+	}
+	if slices.ContainsFunc(all, isOvertaken) {
 		m.roster.SetRemovals(slices.DeleteFunc(all, isOvertaken))
 		m.saveExclusions()
 	}
+	return spared
 }
 
 // commitSettled records which members a just applied MLS commit removed, and cancels the invites that they could

@@ -275,6 +275,11 @@ name a second. To decline: demes member role --only-me`,
 		if err != nil {
 			return err
 		}
+		if demes.Role(t.Args[1]) == demes.RoleFounder {
+			if sure, err := confirmNewFounder(ctx, t, who); err != nil || !sure {
+				return err
+			}
+		}
 		return t.CallInOrder(ctx, "PUT", t.InChat("members", who.Account, "role"), map[string]string{"role": t.Args[1]})
 	})
 	command.Flags().BoolVar(&onlyMe, "only-me", false, "change no role, and stop asking for a second admin")

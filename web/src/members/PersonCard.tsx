@@ -10,12 +10,12 @@ import { knownPeople, people, type Person } from '../state/people'
 import { canChangeRole, canHandOver, canRemove } from '../state/rights'
 import { formatDate } from '../text/time'
 import { Avatar } from '../ui/Avatar'
-import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { Dialog } from '../ui/Dialog'
 import { Icon, type IconName } from '../ui/Icon'
 import { laterDialog } from '../ui/later'
 import { t } from '../words/words'
 import { BlockDialog } from './BlockDialog'
+import { HandOverDialog } from './HandOverDialog'
 import { OwnPictureButtons } from './OwnPicture'
 import { devicePresence, presence, usesBrowser } from './presence'
 import { RemoveDialog } from './RemoveDialog'
@@ -128,14 +128,7 @@ function Actions({ chat, me, who, onClose, member, name }: CardProps & { member:
       <AnewDialog chat={chat} without={account} open={asking === 'anew'} onClose={close} />
       <BlockDialog person={who} open={asking === 'block'} onClose={close} />
       {member !== undefined && <RemoveDialog chat={chat} member={member} name={name} open={asking === 'remove'} onRemoved={onClose} onClose={close} />}
-      <ConfirmDialog
-        open={asking === 'founder'}
-        title={t('Hand the group over to {name}', { name })}
-        description={t('They become the first admin, who can remove other admins. You stay an admin, and can’t undo this.')}
-        action={t('Hand over')}
-        onConfirm={() => session.attempt(session.api.setRole(chat.id, account, 'founder'))}
-        onClose={close}
-      />
+      <HandOverDialog chat={chat} account={account} name={name} open={asking === 'founder'} onClose={close} />
     </div>
   )
 }

@@ -40,6 +40,15 @@ describe('the card of a person', () => {
     ['oneself', chat(), 'alice', ['Choose a picture', 'Note to self']],
   ])('offers what is possible: %s', (_, of, name, actions) => expect(open(of, name)).toEqual(actions))
 
+  it.each([
+    [true, /wait for the phone of .*alice.* until it and the phone of .*bob/u],
+    [false, /still wait for the device of .*alice/u],
+  ])('says whose device joins wait for after a hand-over (to a phone: %s)', (linkable, hint) => {
+    open(chat({ members: [{ ...alice, council: true, linkable: true }, { ...bob, role: 'admin', council: false, linkable }, { ...carol, council: false }] }), 'bob')
+    fireEvent.click(screen.getByRole('button', { name: 'Hand the group over to bob' }))
+    expect(screen.getByText(hint)).toBeTruthy()
+  })
+
   it('asks before it removes', async () => {
     const removeMember = vi.fn(() => Promise.resolve())
     open(chat(), 'bob', { removeMember })
