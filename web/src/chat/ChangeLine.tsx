@@ -13,7 +13,7 @@ import { Mentioned } from './MessageText'
 const ICONS: Record<Change['kind'], IconName> = {
   joined: 'people', left: 'leave', removed: 'leave', device_added: 'system', device_removed: 'system', role: 'people', name: 'pen', title: 'pen',
   timer: 'hourglass', keeper_added: 'archive', keeper_removed: 'archive', started: 'people', history: 'settings', admins_post: 'settings',
-  admins_invite: 'settings', copies: 'settings',
+  admins_invite: 'settings', copies: 'settings', removal_failed: 'people',
 }
 
 /** The name that somebody had then. If it is still theirs, it keeps what tells it from a lookalike. */
