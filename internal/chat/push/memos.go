@@ -162,19 +162,21 @@ func (n *Memos) SetWish(w Wish) (hasChanged bool) {
 	return !hasSameKeys || !hasSameLimits || old.IsOutdated != w.IsOutdated
 }
 
-// MustResubscribe reports whether this browser's subscription needs a new key. Either its push service has ended it, or a
-// server that has it is out of the chat, and could go on sending pushes.
-func (n *Memos) MustResubscribe() bool {
+// SpentSubscription returns the encoded subscription of the last wish if it needs a new key, and otherwise nil. Either its
+// push service has ended it, or a server that has it is out of the chat, and could go on sending pushes.
+func (n *Memos) SpentSubscription() []byte {
 	if n.wish.Subscription == nil {
-		return false
+		return nil
 	}
 	own := demes.Sum(n.wish.Subscription)
+	isSpent := n.lapsed == own
 	for d, b := range n.boxes {
-		if b.Given == own && n.facts.State().Keepers[d] == nil {
-			return true
-		}
+		isSpent = isSpent || b.Given == own && n.facts.State().Keepers[d] == nil
 	}
-	return n.lapsed == own
+	if !isSpent {
+		return nil
+	}
+	return n.wish.Subscription
 }
 
 // WakeState returns who wakes this browser for the chat's messages. It is empty unless the browser wants that, and its

@@ -1,12 +1,14 @@
 package wake
 
 import (
+	"bytes"
 	"crypto/ecdh"
 	"crypto/rand"
 	"encoding/base64"
 	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // maxEndpoint is the longest endpoint that a server accepts.
@@ -76,6 +78,22 @@ func (s *Service) requireKey() error {
 
 // isSubscribed reports whether the page has subscribed with the newest key.
 func (now state) isSubscribed() bool { return now.Endpoint != "" && now.NextKey == nil }
+
+// renew has the page replace an encoded subscription, unless it has done so since the chat was given that one.
+func (s *Service) renew(spent []byte) {
+	isInUse := func(now state) bool {
+		return now.isSubscribed() && bytes.Equal(wire.Marshal(now.subscription()), spent)
+	}
+	if !isInUse(s.current()) {
+		return
+	}
+	s.warnUnlessRenewed(s.update(func(next *state) error {
+		if !isInUse(*next) { // the page has just subscribed
+			return nil
+		}
+		return prepareNextKey(next)
+	}))
+}
 
 // prepareNextKey generates the key with which the page subscribes again. The old subscription stays in use until then,
 // because the phone may freeze the page first.

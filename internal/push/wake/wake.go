@@ -177,8 +177,8 @@ func (s *Service) Prepare(c *chat.Chat, mute push.Mute) {
 // Update sends the pushes that a chat asks for, and replaces a subscription that is of no more use. The chat's
 // goroutine calls it after each iteration of its event loop.
 func (s *Service) Update(c *chat.Chat) {
-	if c.PushMemos().MustResubscribe() && s.current().isSubscribed() {
-		s.warnUnlessRenewed(s.update(prepareNextKey))
+	if spent := c.PushMemos().SpentSubscription(); spent != nil {
+		s.renew(spent)
 	}
 	if s.cfg.Pusher == nil || !c.Facts().IsKeeper() {
 		return

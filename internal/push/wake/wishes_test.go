@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // browser is a subscribed Service with what it depends on.
@@ -67,5 +68,22 @@ func TestAServerThatIsNotStoredCausesNoChange(t *testing.T) {
 	}
 	if b.changes != maxServers {
 		t.Errorf("one server too many causes %d changes, want %d", b.changes, maxServers)
+	}
+}
+
+// The page can subscribe in the middle of a chat's turn, which then ends with a verdict on the former subscription.
+func TestASpentSubscriptionDoesNotEndItsReplacement(t *testing.T) {
+	b := newBrowser(t)
+	spent := wire.Marshal(b.current().subscription())
+	b.renew(spent)
+	if b.current().isSubscribed() {
+		t.Fatal("the spent subscription stays")
+	}
+	if err := b.Subscribe("https://push.example/2", nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	b.renew(spent)
+	if !b.current().isSubscribed() {
+		t.Error("the page has to subscribe a third time")
 	}
 }
