@@ -71,12 +71,15 @@ func (s situation) rules() []statusRule {
 		{s.Behind == demes.BehindPossible, demes.StatusBehind, none, false},
 		{isChanging && s.isBrowserWithOneVoter(), demes.StatusChange, goOn, false},
 		{isChanging, demes.StatusChange, none, false},
-		{awaitsVoters && len(s.Knocks) > 0, demes.StatusKnocks, none, false},
+		{awaitsVoters && slices.ContainsFunc(s.Knocks, isUninvited), demes.StatusKnocks, none, false},
 		{awaitsVoters && s.hasPendingInvite, demes.StatusInvite, none, false},
 		{lacksUpdate, demes.StatusIncompatible, none, false},
 		{s.lacksOnlyAFewOffline(), demes.StatusPartlyDelivered, none, false},
 	}
 }
+
+// isUninvited is false for a guest of the lasting link, who waits for an admin's decision and not yet for the voters.
+func isUninvited(k demes.KnockView) bool { return !k.ByLink }
 
 // status returns nil if the chat has nothing to tell.
 func (s situation) status() *demes.StatusView {

@@ -74,6 +74,7 @@ func TestAChatHasOneStatus(t *testing.T) {
 		"lost keys":                {"no_keys continue!", []fact{missing, func(s *situation) { s.Keys.State = demes.KeysLost }}},
 		"Bo lacks it":              {"partly_delivered", []fact{lacked}},
 		"Bo is about to get it":    {"", []fact{lacked, online}},
+		"an unapproved guest":      {"", []fact{func(s *situation) { s.Knocks = []demes.KnockView{{ByLink: true}} }}},
 		"a knock":                  {"knocks", []fact{func(s *situation) { s.Knocks = make([]demes.KnockView, 1) }}},
 		"apart":                    {"", []fact{apart, unsent}},
 		"apart, with an invite":    {"invite", []fact{apart, invite}},

@@ -17,7 +17,7 @@ it.each<[Status['cause'], Partial<Chat>, string]>([
   ['change', { joining: di }, 'di is joining. Waiting for bob and cy. The change of members takes effect when one of them is back.'],
   ['change', { mailbox: true, removing: di }, 'di is being removed. The change of members takes effect when 2 of bob, cy and you are online together.'],
   ['change', { mailbox: true, decides_by_mail: true }, 'have opened DeMes a few times, in turns.'],
-  ['knocks', { knocks: [{ device: 'd', name: 'Dan', code: '123456', address: '' }] }, '1 person can join when one of them is back.'],
+  ['knocks', { knocks: [{ device: 'd', name: 'Dan', code: '123456', address: '' }, { device: 'e', name: 'Ed', code: '', address: '', by_link: true }] }, '1 person can join when one of them is back.'],
   ['invite', {}, 'Your invite link will work when one of them is back.'],
   [
     'incompatible', { members: [...members, away('di', { incompatible: true, release: 'older' }), away('ed', { incompatible: true, release: 'newer' })] },

@@ -56,7 +56,7 @@ export function sentenceOf(cause: Status['cause'], chat: Chat, names: Names): st
     mailed: () => [chat.own_mailbox === true ? t('Sent to the server.') : t('Sent to the mailbox.'), mailedSign(chat, names)],
     stored: () => [t('Sent to the server.'), storedSign(chat, names)],
     change: () => [...aboutPeople(chat, names), aboutMembers(chat, names) ?? `${waitingFor} ${t('The change of members takes effect {when}.', { when })}`],
-    knocks: () => [waitingFor, t('{n} people can join {when}.', { n: chat.knocks?.length ?? 0, when })],
+    knocks: () => [waitingFor, t('{n} people can join {when}.', { n: chat.knocks?.filter((knock) => knock.by_link !== true).length ?? 0, when })],
     partly_delivered: () => [t('Everyone but {who} has it. Whoever has it passes it on.', { who: formatList((chat.status?.lacking ?? []).map((person) => displayName(names, person))) })],
     invite: () => [waitingFor, t('Your invite link will work {when}.', { when })],
   }
