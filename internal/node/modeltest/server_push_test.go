@@ -81,6 +81,32 @@ func TestServerPushesToClosedBrowsersAtItsRate(t *testing.T) {
 	})
 }
 
+func TestANewcomerIsNeverToldThatNobodyWakesIt(t *testing.T) {
+	withFamily(t, func(f *family) {
+		f.subscribeAndClose(f.cy)
+		f.must(f.ben.ServerRequests().Answer(f.chat, true))
+		group := f.chatID(f.ben.Message(ctx, "Geese", []demes.AccountID{f.ana.owner.account}))
+		f.requireUse(group, f.ben)
+		link, _, err := f.ben.Invite(ctx, group, 1, time.Hour)
+		f.must(err)
+		f.come(f.cy)
+		f.cy.hide() // the server's offer needs a link
+		_, err = f.cy.Join(ctx, link, "", "")
+		f.must(err)
+		view := func() demes.ChatView {
+			v, _ := f.cy.Chat(ctx, group)
+			return v
+		}
+		f.await("Cy is in", func() bool { return view().Phase == demes.PhaseLive })
+		f.pass(10 * time.Second)
+		if got := view().Woken; got != "" {
+			f.fatalf("before the server's offer, Cy is told that %s wakes it", got)
+		}
+		f.cy.endpoint.Load().SetFaults(nil)
+		f.await("the server wakes Cy", func() bool { return view().Woken == demes.WokenByServer })
+	})
+}
+
 func TestServerPushesOnceForARequestAndNothingForMutesAndBlocks(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {
