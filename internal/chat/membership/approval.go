@@ -181,7 +181,8 @@ func (js *JoinServer) candidateViews() (out []demes.KnockView) {
 		if one := js.candidates[d]; js.isUndecided(one) {
 			account := accountOf(one.body)
 			wasRemoved := js.roster.WasRemoved(account) || js.roster.IsRemovedInLog(account)
-			out = append(out, demes.KnockView{Device: d.String(), Name: one.body.GetName(), ByLink: true, WasRemoved: wasRemoved})
+			wasDeclined := slices.Contains(js.declined, account)
+			out = append(out, demes.KnockView{Device: d.String(), Name: one.body.GetName(), ByLink: true, WasRemoved: wasRemoved, WasDeclined: wasDeclined})
 		}
 	}
 	return out
@@ -207,7 +208,10 @@ func (js *JoinServer) submitApproval(one *candidate, admit bool) error {
 		return feature.AdminsOnly()
 	}
 	approval := &wire.Approval{InviteKey: one.body.GetInviteKey(), Request: one.body.GetKeyPackageHash(), Admit: admit}
-	_, err := js.outbox.Submit(demes.KindApproval, wire.Marshal(approval), "")
+	if _, err := js.outbox.Submit(demes.KindApproval, wire.Marshal(approval), ""); err != nil {
+		return err
+	}
+	js.recordDecision(approval)
 	js.out.Notify(session.Notice{Kind: session.NoticeMembers})
-	return err
+	return nil
 }

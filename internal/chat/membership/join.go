@@ -28,6 +28,7 @@ type JoinServer struct {
 	mailed          int                               // how many requests by mail were admitted
 	knocks          map[demes.DeviceID]*knock         // requests without an invite that wait for a decision
 	candidates      map[demes.DeviceID]*candidate     // requests by the lasting link that wait for an admin
+	declined        []demes.AccountID                 // guests of the lasting link, oldest first
 	keepers         map[demes.DeviceID]uint64         // keepers that this device is adding: the sequence number of the event
 	keeperAddresses map[demes.DeviceID]*advertisement // the addresses that keepers advertise
 	bases           map[demes.DeviceID]*joinBase      // join snapshots of newly added devices, until these have connected

@@ -19,6 +19,7 @@ import (
 // removals and the cancelled invites.
 func (m *Membership) Restore(values journal.Values) error {
 	m.restoreEnded(values)
+	m.joinServer.restoreDeclined(values)
 	return errors.Join(m.joinServer.restoreAdmission(values[valueAdmission]), m.joinServer.restoreBases(values[ValueBases]), m.restoreExcluded(values))
 }
 
@@ -73,6 +74,8 @@ func (m *Membership) Settled(e *demes.Event, voidReason string, removals []*wire
 		m.commitSettled(e, voidReason, removals)
 	case e.Kind == demes.KindInvite && voidReason == "":
 		m.inviteSettled(e)
+	case e.Kind == demes.KindApproval && voidReason == "":
+		m.joinServer.approvalSettled(e)
 	case e.Kind == demes.KindRole && voidReason == "":
 		return m.dropOvertakenRemovals()
 	case e.Kind == demes.KindRevoke:

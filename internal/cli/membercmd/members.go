@@ -215,6 +215,8 @@ func originOf(knock demes.KnockView) string {
 	switch {
 	case knock.WasRemoved:
 		return "the lasting link; was removed before"
+	case knock.WasDeclined:
+		return "the lasting link; was declined before"
 	case knock.ByLink:
 		return "the lasting link"
 	}

@@ -51,13 +51,14 @@ func (w *mailWorld) expels(p *nodetest.Person, name string) func() {
 	}
 }
 
-// isAskedAbout checks who waits for somebody's decision. The name of one who was removed ends with "!".
+// isAskedAbout checks who waits for somebody's decision. The name of one who was removed ends with "!", and of one
+// who was declined with "?".
 func (w *mailWorld) isAskedAbout(p *nodetest.Person, want ...string) func() {
 	return func() {
 		w.t.Helper()
 		var got []string
 		for _, k := range p.View(w.chat).Knocks {
-			got = append(got, k.Name+map[bool]string{true: "!"}[k.WasRemoved])
+			got = append(got, k.Name+map[bool]string{true: "!"}[k.WasRemoved]+map[bool]string{true: "?"}[k.WasDeclined])
 		}
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
@@ -147,6 +148,73 @@ func TestWhoWasRemovedNeedsANewApprovalAndThePosterStays(t *testing.T) {
 				t.Errorf("Bo's chat is %s", phase)
 			}
 		})
+	})
+}
+
+func TestWhoWasDeclinedAndAsksAgainOnlyWaitsAndIsRecognised(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
+		w.joinByMail(ann, bo)
+		var link string
+		w.visit(ann, w.givesRole(ann, "Bo", demes.RoleAdmin), func() {
+			time.Sleep(time.Second)
+			link = w.poster(ann, admission.LastingOptions{})
+		})
+		w.visit(cy, w.asks(cy, link))
+		w.visit(bo, w.isAskedAbout(bo, "Cy"), w.decides(bo, "Cy", false))
+		w.visit(ann)
+		w.visit(cy, w.wasRefused(cy, "An admin of the group did not let you in"), w.asks(cy, link), func() {
+			if failed := cy.FailedJoins(ctx); len(failed) > 0 {
+				t.Errorf("Cy waits, and is also told %+v", failed[0].Problem)
+			}
+		})
+		w.visit(bo, w.isAskedAbout(bo, "Cy?"))
+		w.visit(ann, w.isAskedAbout(ann, "Cy?"), w.decides(ann, "Cy", true))
+		w.visit(cy, w.says(cy, "Hello"))
+	})
+}
+
+func TestGuestsWhoWaitAreToldOfAReset(t *testing.T) {
+	longtest.OrRace(t)
+	for _, byMail := range []bool{false, true} {
+		t.Run(fmt.Sprint("by mail: ", byMail), func(t *testing.T) {
+			inMailWorld(t, func(w *mailWorld) {
+				ann, bo, cy := w.person("Ann"), w.person("Bo"), w.person("Cy")
+				w.chat = w.Group("Ducks", ann, bo)
+				if byMail {
+					w.turnOn(ann)
+					cy.Cut()
+				}
+				w.givesRole(ann, "Bo", demes.RoleAdmin)()
+				w.join(cy, w.poster(ann, admission.LastingOptions{}))
+				time.Sleep(time.Hour)
+				w.isAskedAbout(bo, "Cy")()
+				w.poster(bo, admission.LastingOptions{Reset: true})
+				time.Sleep(time.Minute)
+				w.isAskedAbout(ann)()
+				w.wasRefused(cy, "It was cancelled")()
+			})
+		})
+	}
+}
+
+func TestAGuestWhoIsAwayIsToldOfAResetByAnAdminWithoutAVote(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
+		w.joinByMail(ann, bo)
+		var link string
+		w.visit(ann, w.givesRole(ann, "Bo", demes.RoleAdmin), func() {
+			time.Sleep(time.Second)
+			link = w.poster(ann, admission.LastingOptions{})
+		})
+		w.visit(cy, w.asks(cy, link))
+		w.visit(bo, w.isAskedAbout(bo, "Cy"), func() {
+			w.poster(bo, admission.LastingOptions{Reset: true})
+			time.Sleep(time.Minute)
+		}, w.isAskedAbout(bo))
+		w.visit(cy, w.wasRefused(cy, "It was cancelled"))
 	})
 }
 

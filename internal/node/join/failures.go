@@ -11,7 +11,7 @@ import (
 )
 
 // A join through a mailbox usually fails while nobody watches, often before the page has loaded. Its failure is
-// therefore persisted until the user dismisses it, or joins that chat after all.
+// therefore persisted until the user dismisses it, asks again, or joins that chat after all.
 
 // failurePrefix, followed by a join's ID, names the profile value that holds its failure as JSON.
 var failurePrefix = storekey.NewProfilePrefix("failed-join/")
