@@ -3751,6 +3751,8 @@ export interface components {
             code: string;
             device: string;
             name: string;
+            /** @description The last decision on this account that this device has seen was a refusal. */
+            was_declined?: boolean;
             /** @description This account was removed from the chat before. */
             was_removed?: boolean;
         };

@@ -24,7 +24,7 @@ interface ChoiceProps {
 function Choice({ chat, person, comes, onChange }: ChoiceProps) {
   const name = usePersonName()(person.primary)
   const joinedAt = useStore(({ rooms }) => rooms[chat.id]?.changes.findLast(({ kind, member }) => kind === 'joined' && member?.account === person.account)?.at)
-  const since = person.primary.role === 'founder' ? t('first admin') : joinedAt !== undefined && t('joined on {date}', { date: formatDate(joinedAt) })
+  const since = person.primary.role === 'founder' ? t('founder') : joinedAt !== undefined && t('joined on {date}', { date: formatDate(joinedAt) })
   const visit = person.online ? t('online') : person.lastSeen !== null && lastSeen(person.lastSeen, Date.now())
   return (
     <li>

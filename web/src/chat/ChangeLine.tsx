@@ -36,7 +36,7 @@ export function changeWords(change: Change, by: ReactNode, who: ReactNode): Reac
     case 'removed':
       return by === null ? tRich('{who} was removed', { who }) : tRich('{by} removed {who}', { by, who })
     case 'removal_failed':
-      return tRich('{who} was not removed: only the first admin can remove an admin', { who })
+      return tRich('{who} was not removed: only the founder can remove an admin', { who })
     case 'device_added':
       return tRich('{who} added a device', { who })
     case 'device_removed':

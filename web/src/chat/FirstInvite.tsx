@@ -1,5 +1,6 @@
 import type { Chat } from '../api/types'
 import { InviteCard } from '../members/InviteCard'
+import { LastingLink } from '../members/LastingLink'
 import { isGroup } from '../state/partner'
 import { t } from '../words/words'
 
@@ -10,7 +11,7 @@ export function FirstInvite({ chat }: { chat: Chat }) {
   return (
     <section className="alone card" aria-labelledby="alone">
       <h2 id="alone">{t('Invite people')}</h2>
-      <InviteCard key={chat.id} chat={chat} />
+      <InviteCard key={chat.id} chat={chat} option={<LastingLink chat={chat} />} />
     </section>
   )
 }

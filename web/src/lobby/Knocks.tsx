@@ -18,6 +18,7 @@ function OneKnock({ chat, knock }: { chat: string; knock: Knock }) {
         <span className="hint">
           {knock.by_link === true ? t('by the lasting link') : t('from {address}', { address: knock.address })}
           {knock.was_removed === true && <> · <strong>{t('was removed from this chat before')}</strong></>}
+          {knock.was_declined === true && <> · <strong>{t('was declined before')}</strong></>}
           {knock.code !== '' && <> · {tRich('code {code}', { code: <strong className="code-small">{knock.code.slice(0, 3)} {knock.code.slice(3)}</strong> })}</>}
         </span>
       </div>

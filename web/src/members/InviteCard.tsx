@@ -1,10 +1,10 @@
-import { useEffect, useId, useState } from 'react'
+import { type ReactNode, useEffect, useId, useState } from 'react'
 import { NetworkDetails } from '../account/NetworkPart'
 import type { Chat, Invite } from '../api/types'
 import { MailboxOffer } from '../mailbox/MailboxOffer'
 import { Question } from '../mailbox/Question'
 import { useCan, useSession, useStore } from '../state/context'
-import { prepareInvite, turnOn, usesMailbox } from '../state/mailbox'
+import { usesMailbox } from '../state/mailbox'
 import { harmlessName } from '../text/harmless'
 import { invitation } from '../text/invitation'
 import { Button } from '../ui/Button'
@@ -16,6 +16,7 @@ import { AddKnown } from './AddKnown'
 import { HistoryChoice } from './HistoryChoice'
 import { InviteQr } from './InviteQr'
 import { inviteSentences, needsMailbox } from './inviteWords'
+import { useInviteStart } from './useInviteStart'
 import { useNetwork } from './useNetwork'
 
 const ServerSteps = later(async () => (await import('../server/ServerSteps')).ServerSteps)
@@ -27,8 +28,6 @@ function useInviteLink(chat: Chat) {
   const webApp = useStore((state) => chat.web_app ?? state.network?.web_app ?? '')
   const invite = last?.invite ?? null
   const [busy, setBusy] = useState(false)
-  /** What the user has pressed before the question. */
-  const [asking, setAsking] = useState<'link' | 'mailbox' | null>(null)
   const isOutdated = invite !== null && last?.webApp !== webApp
   useEffect(() => {
     if (!isOutdated) return undefined
@@ -48,21 +47,8 @@ function useInviteLink(chat: Chat) {
     await session.attempt(session.invite(chat.id).then((made) => { setLast({ invite: made, webApp }); setBusy(false) }))
     setBusy(false)
   }
-  const begin = async () => {
-    setBusy(true)
-    const ready = await prepareInvite(session, chat).catch(() => true) // the link works without a mailbox too
-    if (ready) return void (await create())
-    setAsking('link')
-    setBusy(false)
-  }
-  const answered = async (yes: boolean) => {
-    setAsking(null)
-    if (!yes && asking === 'mailbox') return
-    setBusy(true)
-    if (yes) await turnOn(session, chat.id)
-    await create()
-  }
-  return { invite, webApp, busy: busy || isOutdated, isAsking: asking !== null, ask: () => setAsking('mailbox'), create, begin, answered }
+  const { isPreparing, ...start } = useInviteStart(chat, create)
+  return { invite, webApp, busy: busy || isPreparing || isOutdated, create, ...start }
 }
 
 /** The whole message that the main button copies. */
@@ -82,13 +68,15 @@ interface InviteCardProps {
   /** Whether its button is the most important one on the screen. */
   primary?: boolean
   takesFocus?: boolean
+  /** Comes first under “Options”. */
+  option?: ReactNode
 }
 
 /**
  * Invites people by name, or by a link in a message to send. A link takes a click, because an invite makes the node ask others.
  * The chat's setting says which earlier messages they get.
  */
-export function InviteCard({ chat, primary = true, takesFocus = false }: InviteCardProps) {
+export function InviteCard({ chat, primary = true, takesFocus = false, option }: InviteCardProps) {
   const { invite, webApp, busy, isAsking, ask, create, begin, answered } = useInviteLink(chat)
   const id = useId()
   const name = useStore((state) => state.node?.name ?? '')
@@ -125,6 +113,7 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
       )}
       <div className="invite-folds">
         <Fold title={t('Options')}>
+          {option}
           {webApp === '' && chat.phase === 'live' && canConnect && <Fold title={t('A friend has an iPhone?')}><ServerSteps chat={chat} /></Fold>}
           {link !== undefined && <div className={linkClass}><Invitation text={text} link={link} /></div>}
           {details.map((detail) => <p key={detail} className="hint">{detail}</p>)}

@@ -1,8 +1,5 @@
 import type { Chat } from '../api/types'
-import { isGroup } from '../state/partner'
-import { canManage } from '../state/rights'
 import { Dialog } from '../ui/Dialog'
-import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { InviteCard } from './InviteCard'
 import { LastingLink } from './LastingLink'
@@ -11,7 +8,7 @@ export function InviteDialog({ chat, open, onClose }: { chat: Chat; open: boolea
   return (
     <Dialog open={open} onClose={onClose} title={t('Invite people')}>
       <InviteCard key={chat.id} chat={chat} takesFocus />
-      {isGroup(chat) && canManage(chat, chat.me) && <Fold title={t('Lasting link for a poster')}><LastingLink chat={chat} /></Fold>}
+      <LastingLink chat={chat} />
     </Dialog>
   )
 }

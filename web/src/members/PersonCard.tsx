@@ -117,7 +117,7 @@ function Actions({ chat, me, who, onClose, member, name }: CardProps & { member:
         <Action icon="people" onClick={() => setAsking('anew')}>
           <span className="member-words">
             {t('Start anew without {name}', { name })}
-            <span className="hint">{member.role === 'founder' ? t('Nobody can remove the group’s first admin.') : t('No admin who could remove them is around.')}</span>
+            <span className="hint">{member.role === 'founder' ? t('Nobody can remove the group’s founder.') : t('No admin who could remove them is around.')}</span>
           </span>
         </Action>
       )}

@@ -1,5 +1,6 @@
 import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
+import { ApiError } from '../api/request'
 import type { Chat } from '../api/types'
 import { FirstInvite } from '../chat/FirstInvite'
 import { chat, member } from '../testing/samples'
@@ -43,6 +44,8 @@ async function show({ link = 'demes://join#abc', more, settings: chosen, network
     invites: async () => ({ invites: [{ id: 'all', history: true, past: true }, { id: 'none', history: false }] }),
     cancelInvite: vi.fn(async () => undefined),
     inviteAgain: async () => invite,
+    lastingLink: () => Promise.reject(new ApiError({ code: 'unknown-invite', title: '', detail: '' })),
+    inviteLasting: vi.fn(async () => invite),
   }
   const { session, container, draw } = withApi(api, <FirstInvite chat={shown} />, [shown, chat({ id: 'c2', members: [member('alice'), member('dora')] })])
   await act(async () => session.store.dispatch({ type: 'network', settings }))
@@ -66,6 +69,16 @@ it.each<[string, Scene, string[]]>([
     // oxlint-disable-next-line no-await-in-loop
     if (step !== null) await press(step)
   }
+})
+
+it('asks about mailboxes before the lasting link too', async () => {
+  const { api } = await show({})
+  await press('Options')
+  await press('Lasting link for a poster')
+  await press('Create lasting link')
+  expect(api.inviteLasting).not.toHaveBeenCalled()
+  await press('No')
+  expect(api.inviteLasting.mock.calls).toEqual([['c1', true, false]])
 })
 
 const HISTORY = 'New members see earlier messages'

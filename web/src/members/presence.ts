@@ -9,6 +9,7 @@ import { t } from '../words/words'
 import { whyApart } from './versions'
 
 export function roleName(role: Member['role']): string {
+  if (role === 'founder') return t('founder')
   return role === 'member' ? t('member') : t('admin')
 }
 
