@@ -34,7 +34,7 @@ export function HandOverDialog({ open, onClose, ...heir }: HandOverProps & { ope
     <ConfirmDialog
       open={open}
       title={t('Hand the group over to {name}', { name })}
-      description={t('They become the first admin, who can remove other admins. You stay an admin, and can’t undo this.')}
+      description={t('They become the founder, who can remove other admins. You stay an admin, and can’t undo this.')}
       action={t('Hand over')}
       onConfirm={() => session.attempt(session.api.setRole(chat.id, account, 'founder'))}
       onClose={onClose}
