@@ -47,6 +47,7 @@ type Courier struct {
 	// Only the chat's goroutine uses these.
 	written       uint64 // this device's last sequence number
 	reconnectedAt time.Time
+	reportedUntil int64           // the position that the chat's server was last told
 	vouched       mailbox.Servers // the last result of Offers.Endpoints
 	hasStarted    bool            // the courier's goroutine
 	originChecks  map[demes.DeviceID]originCheck
@@ -160,8 +161,9 @@ func (co *Courier) Update(c *chat.Chat) {
 	becameDue := s.due && !before.due || s.slips != before.slips
 	gotNews := s.hasNews && !before.hasNews
 	changed := planChanged || becameDue || gotNews
-	hasMailbox := s.hasMailbox()
+	hasMailbox, relays := s.hasMailbox(), s.relays
 	co.mu.Unlock()
+	co.reportToServer(m.Boxes(), relays)
 	if planChanged && co.drive != nil {
 		co.drive.SetMailbox(co.id, hasMailbox)
 	}

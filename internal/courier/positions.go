@@ -93,3 +93,18 @@ func (co *Courier) reportPositions(ctx context.Context) {
 	version := co.reported.version
 	co.hasMoved = !co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Boxes().SetPositions(version, positions) })
 }
+
+// readReportInterval is how far a position advances before the server is told again, in seconds.
+const readReportInterval = 3600
+
+// reportToServer tells the chat's own server how far its mail is read and persisted here, so that it can make room. An
+// inherited mailbox has no pass, and is told nothing. Only the chat's goroutine calls it.
+func (co *Courier) reportToServer(boxes *mailbox.Boxes, relays []string) {
+	for _, url := range relays {
+		until, box := boxes.ReadUntil(url), co.newest.Load()
+		isDue := until >= co.reportedUntil+readReportInterval && box != nil
+		if isDue && url != wire.WithoutPass(url) && box.ReportRead(url, co.ms.self(), until) {
+			co.reportedUntil = until
+		}
+	}
+}

@@ -33,6 +33,7 @@ type limits struct {
 	listeners     int   // long-lived subscriptions
 	known         int   // notes that a query may name to leave them out
 	ascending     bool  // a query may ask for the oldest notes
+	takesReads    bool  // see Box.ReportRead
 	backdate      int64 // seconds; see stamper
 }
 
@@ -58,6 +59,8 @@ func newLimits(advertised nip01.Limits) limits {
 		known:     max(0, advertised.Known),
 		ascending: advertised.Ascending && advertised.Known > 0,
 		backdate:  seconds(maxBackdate),
+
+		takesReads: advertised.Reads,
 	}
 	l.listeners = subscriptions - l.queries
 	if advertised.Oldest > 0 {

@@ -71,6 +71,18 @@ func (g *Grants) grant(path string) (relay.Pool, bool) {
 	return relay.Pool{}, false
 }
 
+// readers returns the devices of a chat's members.
+func (g *Grants) readers(chat string) [][32]byte {
+	id, _ := demes.ParseHash(chat) // grant wrote it
+	g.mu.RLock()
+	access := g.chats[demes.ChatID(id)]
+	g.mu.RUnlock()
+	if access.Readers == nil {
+		return nil
+	}
+	return access.Readers()
+}
+
 // currentPools returns the pool of each chat's members.
 func (g *Grants) currentPools() (pools []relay.Pool) {
 	g.mu.RLock()

@@ -193,10 +193,10 @@ func (s *Server) checkSpace() demes.ServerCheck {
 	}
 	pools := s.currentPools()
 	if at := slices.IndexFunc(pools, s.relay.IsOverQuota); at >= 0 {
-		return demes.ServerCheck{Name: "mailbox", Detail: "The mailbox of chat " + pools[at].Chat[:8] + " is full", Advice: "It takes messages again when its oldest are two weeks old."}
+		return demes.ServerCheck{Name: "mailbox", Detail: "The mailbox of chat " + pools[at].Chat[:8] + " is full", Advice: "It takes messages again when all members have opened DeMes, or its oldest are two weeks old."}
 	}
 	if at := slices.IndexFunc(pools, s.relay.IsNearQuota); at >= 0 {
-		return demes.ServerCheck{Name: "mailbox", Detail: "The mailbox of chat " + pools[at].Chat[:8] + " is nearly full", Advice: "Its messages are deleted there when they are two weeks old."}
+		return demes.ServerCheck{Name: "mailbox", Detail: "The mailbox of chat " + pools[at].Chat[:8] + " is nearly full", Advice: "Its messages make room when all members have opened DeMes, or when they are two weeks old."}
 	}
 	return demes.ServerCheck{Name: "mailbox", OK: true, Detail: "No mailbox is full"}
 }

@@ -57,6 +57,14 @@ func (bs *Boxes) storePosition(b *box) {
 	bs.signals.markChanged()
 }
 
+// ReadUntil returns the stored position of the newest box at a relay, in Unix seconds, or 0.
+func (bs *Boxes) ReadUntil(relay string) int64 {
+	if len(bs.stored.Boxes) == 0 {
+		return 0
+	}
+	return bs.stored.Boxes[len(bs.stored.Boxes)-1].Cursor[relay]
+}
+
 // storeInvitesPosition does the same for the boxes of invites, which have the given secrets.
 func (bs *Boxes) storeInvitesPosition(secrets []demes.Hash) {
 	bs.stored.InvitesRead = invitesPosition{bs.positions[InvitesID], prefixesOf(secrets)}

@@ -17,6 +17,8 @@ import (
 type Access struct {
 	Tag, Pass  string
 	Generation uint64
+	// Readers returns the devices of the members, from any goroutine. The caller sets it.
+	Readers func() [][32]byte
 }
 
 // Announcer sends a server's offer to the members. It does nothing on a device that is no server.
@@ -61,7 +63,7 @@ func (a *Announcer) Review() {
 	if a.access.Tag != "" && a.access.Generation == generation {
 		return
 	}
-	a.access = Access{wire.ServerTag(state.Group.ID()), wire.ServerPass(cfg.Key, a.facts.ChatID(), generation), generation}
+	a.access = Access{Tag: wire.ServerTag(state.Group.ID()), Pass: wire.ServerPass(cfg.Key, a.facts.ChatID(), generation), Generation: generation}
 	for _, d := range a.peers.ConnectedMembers() {
 		a.SendOffer(d)
 	}

@@ -52,7 +52,18 @@ func (p *webPart) setAccess(access server.Access) {
 	if !p.admissions.ClaimTag(p.r.ID, access.Tag) {
 		access = server.Access{}
 	}
+	access.Readers = p.readers
 	p.web.SetAccess(p.r.ID, access)
+}
+
+// readers returns the devices that still read the chat's mail.
+func (p *webPart) readers() (devices [][32]byte) {
+	for _, m := range p.r.Summary().Members {
+		if !m.IsKeeper && !m.IsRevoked && !m.IsLeaving {
+			devices = append(devices, m.Device)
+		}
+	}
+	return devices
 }
 
 // updatePushBoxes passes on the push boxes, if they may have changed.

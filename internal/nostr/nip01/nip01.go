@@ -201,6 +201,7 @@ type Limits struct {
 	Oldest           int64 `json:"created_at_lower_limit,omitempty"` // in seconds before now
 	Known            int   `json:"max_known,omitempty"`              // how many ids a filter's Known may have; an extension of DeMes's server
 	Ascending        bool  `json:"ascending,omitempty"`              // a filter may be Ascending; another one
+	Reads            bool  `json:"reads,omitempty"`                  // it takes READ; another one
 	ProofOfWork      int   `json:"min_pow_difficulty,omitempty"`
 	AuthRequired     bool  `json:"auth_required,omitempty"`
 	PaymentRequired  bool  `json:"payment_required,omitempty"`

@@ -5,6 +5,7 @@
 //	session.go  one connection
 //	request.go  parses what a client sends
 //	store.go    the notes on the disk, with their quotas
+//	read.go     dropping the notes that all have read
 //	local.go    a relay for trials on this machine
 package relay
 
@@ -56,6 +57,8 @@ type Config struct {
 	HasRoom func() bool // reports whether the disk may take more; nil: until it is full
 	Origins []string    // patterns for the hosts of the web pages that may connect
 	Log     *slog.Logger
+	// Readers, if set, returns the devices of a chat's members. Only notes that they all have read make room.
+	Readers func(chat string) [][32]byte
 	// OnNote, if set, gets each valid note before it is stored. An error refuses the note.
 	OnNote func(ctx context.Context, chat string, e *nip01.Event) error
 }
@@ -112,6 +115,7 @@ func (r *Relay) sweepLoop() {
 		if err := r.store.deleteExpired(r.ctx, time.Now().Unix()); err != nil {
 			r.cfg.Log.Warn("expired notes were not deleted", "err", err)
 		}
+		r.store.deleteReports(time.Now().Unix())
 		r.mu.Lock()
 		maps.DeleteFunc(r.rates, func(_ Pool, l rates) bool { return l.notes.Tokens() >= noteBurst && l.queries.Tokens() >= queryBurst })
 		r.mu.Unlock()
@@ -156,7 +160,7 @@ func (r *Relay) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 
 func serveInfo(w http.ResponseWriter) {
 	w.Header().Set("Content-Type", "application/nostr+json")
-	limits := nip01.Limits{MessageLength: maxMessage, Subscriptions: maxSubscriptions, Page: maxPage, Known: maxKnown, Ascending: true}
+	limits := nip01.Limits{MessageLength: maxMessage, Subscriptions: maxSubscriptions, Page: maxPage, Known: maxKnown, Ascending: true, Reads: true}
 	_ = json.NewEncoder(w).Encode(nip01.Info{Limits: limits, NIPs: []any{1, 11, 40}}) // the client has left
 }
 

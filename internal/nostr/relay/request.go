@@ -49,10 +49,11 @@ func (r refusal) Error() string { return string(r) }
 
 // A request is a parsed message of a client.
 type request struct {
-	verb    string // EVENT, REQ or CLOSE; empty if the message is none of them
+	verb    string // EVENT, REQ, READ or CLOSE; empty if the message is none of them
 	id      string // of the event or the subscription
 	event   nip01.Event
 	filters []filter
+	report  readReport
 }
 
 // parseRequest returns as much of the request as its refusal needs, also with an error.
@@ -68,10 +69,16 @@ func parseRequest(data []byte) (r request, err error) {
 	case "REQ":
 		r.id = m.Text(1)
 		r.filters, err = parseFilters(m[min(2, len(m)):])
+	case "READ":
+		r.id = m.Text(1)
+		isComplete := m.Get(1, &r.report.reader) && m.Get(2, &r.report.until) && m.Get(3, &r.report.authors)
+		if !isComplete || len(r.report.authors) > maxKeys {
+			err = refusal(fmt.Sprintf("invalid: a report has a device, a time and up to %d authors", maxKeys))
+		}
 	case "CLOSE":
 		r.id = m.Text(1)
 	default:
-		return request{}, refusal("invalid: a message is a JSON array that begins with EVENT, REQ or CLOSE")
+		return request{}, refusal("invalid: a message is a JSON array that begins with EVENT, REQ, READ or CLOSE")
 	}
 	if r.id == "" || len(r.id) > maxID {
 		return request{}, refusal("invalid: an id has 1 to 64 characters")

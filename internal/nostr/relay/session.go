@@ -111,6 +111,13 @@ func (s *session) handle(data []byte) {
 			s.unsubscribe(r.id)
 			s.send("CLOSED", r.id, s.reason(err))
 		}
+	case "READ":
+		if err == nil {
+			err = s.relay.recordRead(pool, r.report, time.Now().Unix())
+		}
+		if err != nil {
+			s.send("NOTICE", s.reason(err))
+		}
 	case "CLOSE":
 		s.unsubscribe(r.id)
 	default:
@@ -147,10 +154,14 @@ func (s *session) publish(pool Pool, e *nip01.Event) error {
 		return refusal("error: the chat is not running")
 	}
 	n.row, err = r.store.add(pool, n)
-	if err == nil {
-		r.broadcast(s.chat, n.header)
+	if err != nil {
+		return err
 	}
-	return err
+	r.broadcast(s.chat, n.header)
+	if err := r.makeRoom(pool); err != nil {
+		r.cfg.Log.Warn("read notes were not dropped", "err", err)
+	}
+	return nil
 }
 
 // subscribe sends the stored notes that match. New ones wait in the backlog until the EOSE.

@@ -189,7 +189,7 @@ func (s *store) isFull(pool Pool) bool {
 func (s *store) isNearlyFull(pool Pool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.room(pool) < s.quota/10
+	return s.room(pool) < s.quota/lowShare
 }
 
 func (s *store) sizes() map[string]int64 {
@@ -291,9 +291,14 @@ func (s *store) deleteExpired(ctx context.Context, now int64) error {
 func (s *store) deleteBatch(now int64) (hasDeleted bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.deleteRows(`SELECT row FROM notes WHERE expires <= ?`, now)
+}
+
+// deleteRows deletes the first sweepBatch notes that a query selects, and frees their space. s.mu must be held.
+func (s *store) deleteRows(query string, args ...any) (hasDeleted bool, err error) {
 	freed := map[Pool]int64{}
-	err = s.each(`DELETE FROM notes WHERE row IN (SELECT row FROM notes WHERE expires <= ? LIMIT ?)
-		RETURNING chat, generation, outdated, size`, sumInto(freed), now, int64(sweepBatch))
+	err = s.each(`DELETE FROM notes WHERE row IN (`+query+` LIMIT ?) RETURNING chat, generation, outdated, size`,
+		sumInto(freed), append(args, int64(sweepBatch))...)
 	if err != nil || len(freed) == 0 {
 		return false, err
 	}
