@@ -120,6 +120,8 @@ type FileView struct {
 
 	Server ServerCopy `json:"server,omitempty" enum:"waiting,uploading,stored,full" doc:"For the user's own file that the mailbox does not carry whole, in a chat with a server: whether that has it. waiting: it is not connected. full: it has no room."`
 
+	Dropped bool `json:"dropped,omitempty" doc:"The user has dropped it from this device to make room. Reading it fetches it again."`
+
 	Path string `json:"path,omitempty" doc:"Only of an imported file: the route of its bytes, below that of its chat."`
 }
 

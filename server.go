@@ -36,6 +36,9 @@ const (
 // KeeperStorageView lists what a keeper stores. StorageView points to it, and so stays comparable.
 type KeeperStorageView struct {
 	Chats []ChatStorageView `json:"chats,omitempty"`
+
+	UndeliveredFiles int   `json:"undelivered_files,omitempty" doc:"The stored files that a reader still lacks. The others are dropped when space is needed."`
+	UndeliveredBytes int64 `json:"undelivered_bytes,omitempty" doc:"Their size."`
 }
 
 // ChatStorageView is the space that one chat takes on a keeper, in bytes.
@@ -45,7 +48,9 @@ type ChatStorageView struct {
 	Files     int64  `json:"files"`
 	Limit     int64  `json:"limit" doc:"Of its files."`
 	Mailbox   int64  `json:"mailbox"`
-	Room      Room   `json:"room,omitempty" enum:"low,full" doc:"Set if its files are refused, or soon will be."`
+
+	Undelivered int64 `json:"undelivered,omitempty" doc:"The part of files that a reader still lacks."`
+	Room        Room  `json:"room,omitempty" enum:"low,full" doc:"Set if its files are refused, or soon will be."`
 }
 
 // ServerCheck is one result of a server's test of itself.

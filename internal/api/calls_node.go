@@ -117,6 +117,12 @@ func getOutboxKey(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answe
 func (s *Server) registerStorage() {
 	route.Register(s.routes, route.Operation("get-storage", http.MethodGet, "/storage", http.StatusOK, "How much of this device's disk the files of all chats take"), getStorage)
 	route.Register(s.routes, route.Operation("change-storage", http.MethodPatch, "/storage", http.StatusOK, "Change how much they may take. Files that are here stay"), changeStorage)
+	route.Register(s.routes, route.Operation("drop-files", http.MethodPost, "/storage/drop", http.StatusOK, "Drop files from this device, and keep their messages"), dropFiles)
+}
+
+func dropFiles(ctx context.Context, n *node.Node, in *struct{ Body demes.DropFiles }) (*route.Answer[demes.DroppedFiles], error) {
+	result, err := n.DropFiles(ctx, in.Body)
+	return route.Answered(result, err)
 }
 
 func getStorage(ctx context.Context, n *node.Node, _ *struct{}) (*route.Answer[demes.StorageView], error) {

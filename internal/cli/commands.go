@@ -66,8 +66,8 @@ var nouns = []struct {
 		is("poll", messagecmd.Poll), is("vote", messagecmd.Vote, "claim"), is("close-poll", messagecmd.ClosePoll), is("trace", messagecmd.Trace),
 		is("receipts", messagecmd.Receipts), is("scheduled", messagecmd.Scheduled, "later", "schedule"),
 	}, []verb{is("send", messagecmd.Send), is("list", messagecmd.Tail), is("search", messagecmd.Search)}},
-	{noun("file", "List and save the files of a chat"), []verb{
-		is("list", filecmd.List), is("save", filecmd.Save, "download", "get"), is("gallery", filecmd.Gallery),
+	{noun("file", "List, save and drop the files of a chat"), []verb{
+		is("list", filecmd.List), is("save", filecmd.Save, "download", "get"), is("gallery", filecmd.Gallery), is("drop", filecmd.Drop),
 	}, []verb{is("verify", exportcmd.Verify)}},
 	{limited(messagecmd.App), nil, nil},
 	{limited(callcmd.Call), []verb{is("list", callcmd.List)}, nil},
@@ -93,7 +93,8 @@ var nouns = []struct {
 	{limited(devicecmd.Device), []verb{is("list", devicecmd.List), is("pair", devicecmd.Pair), is("browsers", devicecmd.Browsers), is("push", devicecmd.Push)}, nil},
 	{noun("node", "Check, set up, lock or stop this node"), []verb{
 		is("doctor", nodecmd.Doctor), is("setup-link", nodecmd.SetupLink), is("home-chat", nodecmd.HomeChat), is("renew-certificate", nodecmd.RenewCertificate),
-		is("storage", nodecmd.Storage), is("network", nodecmd.Network), is("power", nodecmd.Power), is("link-previews", nodecmd.LinkPreviews),
+		is("storage", nodecmd.Storage), is("make-room", filecmd.MakeRoom),
+		is("network", nodecmd.Network), is("power", nodecmd.Power), is("link-previews", nodecmd.LinkPreviews),
 		is("notifications", nodecmd.Notifications), {name: "autostart", make: autostartCommand},
 		is("lock", nodecmd.Lock), is("unlock", nodecmd.Unlock), is("passphrase", nodecmd.Passphrase),
 		is("frames", nodecmd.Frames), is("dissector", nodecmd.Dissector), is("stop", nodecmd.Stop, "quit"),

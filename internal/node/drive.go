@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/links"
@@ -100,4 +101,13 @@ func (m driveStore) LoadFileState(chat demes.ChatID) ([]byte, error) {
 // SaveFileState persists the encoded record of which devices hold which of a chat's files.
 func (m driveStore) SaveFileState(chat demes.ChatID, known []byte) error {
 	return m.SetValue(replicate.StateValue.Of(chat), known)
+}
+
+// SentAt returns the time of a message, or the zero time if that is not stored.
+func (m driveStore) SentAt(message replicate.Message) time.Time {
+	entry, isStored, _ := m.Event(message.Chat, message.Event)
+	if !isStored {
+		return time.Time{}
+	}
+	return time.UnixMilli(entry.Event.SentAt)
 }

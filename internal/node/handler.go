@@ -52,7 +52,7 @@ func (h handler) Connected(device demes.DeviceID, addresses []string) {
 	h.deviceUpdates.Connected(device)
 	h.accountSync.Connected(device)
 	if h.drive != nil {
-		h.drive.Wake()
+		h.drive.Connected(device)
 	}
 }
 

@@ -48,8 +48,7 @@ func (n *Node) Storage(context.Context) (demes.StorageView, error) {
 func (n *Node) addChatStorage(v *demes.StorageView) (err error) {
 	ids := runner.IDsOf(n.chats.All())
 	slices.SortFunc(ids, func(a, b demes.ChatID) int { return bytes.Compare(a[:], b[:]) })
-	v.Keeper = &demes.KeeperStorageView{}
-	v.Room, v.Keeper.Chats, err = n.drive.Rooms(ids)
+	v.Room, v.Keeper, err = n.drive.Rooms(ids)
 	if err != nil || n.cfg.Server == nil {
 		return err
 	}

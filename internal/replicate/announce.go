@@ -58,16 +58,41 @@ func (d *Drive) announceLoop() {
 			savedAt = time.Now()
 			d.SaveState()
 		}
-		chats := d.Network.Chats()
+		chats, arrived := d.Network.Chats(), d.drainArrived()
 		maps.DeleteFunc(announcers, func(chat demes.ChatID, _ *announcer) bool { return !slices.Contains(chats, chat) })
 		for _, chat := range chats {
 			if announcers[chat] == nil {
 				announcers[chat] = &announcer{drive: d, chat: chat, listeners: map[demes.DeviceID]*listener{}}
 			}
+			announcers[chat].unlink(arrived)
 			announcers[chat].announceAll()
 		}
 		if !pause(d.ctx, scanInterval, nil) || !pause(d.ctx, retryDelay, news) {
 			return
+		}
+	}
+}
+
+// Connected has the lists compared with a device that has a new connection. It may have restarted, however quickly.
+func (d *Drive) Connected(device demes.DeviceID) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.arrived[device] = true
+	d.notifyWatchers()
+}
+
+func (d *Drive) drainArrived() []demes.DeviceID {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	defer clear(d.arrived)
+	return slices.Collect(maps.Keys(d.arrived))
+}
+
+// unlink forgets the attempts on the earlier connections of some devices.
+func (t *announcer) unlink(devices []demes.DeviceID) {
+	for _, device := range devices {
+		if l := t.listeners[device]; l != nil {
+			*l = listener{since: l.since, knows: l.knows}
 		}
 	}
 }
@@ -117,9 +142,6 @@ func (t *announcer) beginAttempt(device demes.DeviceID, since uint64, up, withWa
 	firstContact := l == nil || !l.linked
 	nothingToAnnounce := firstContact && !withWanted && len(t.wanted.rows) == 0
 	switch {
-	case !up && l != nil:
-		*l = listener{since: since, knows: l.knows}
-		return nil
 	case !up, nothingToAnnounce:
 		return nil
 	case l == nil:
@@ -139,22 +161,26 @@ func (t *announcer) beginAttempt(device demes.DeviceID, since uint64, up, withWa
 // updateLists brings the chat's lists of held and wanted files up to date with the drive.
 func (t *announcer) updateLists() {
 	d := t.drive
+	d.dateFiles(t.chat)
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.retireOldest(t.chat)
 	for id := range t.wanted.rows {
-		if f := d.files[id]; f == nil || !f.isIn(t.chat) {
+		if f := d.files[id]; f == nil || !f.isIn(t.chat) || f.isRetired {
 			t.wanted.change(id, unlisted)
 			t.held.change(id, unlisted)
 		}
 	}
-	for id, f := range d.files {
-		if t.wanted.rows[id] == unlisted && (len(t.wanted.rows) >= maxListed || !f.isIn(t.chat)) {
+	for id, f := range d.filesOf(t.chat) {
+		if f.isRetired || f.day == 0 && !d.Keeper { // the next update has its day
 			continue
 		}
-		t.wanted.change(id, uint64(f.size)+1)
+		t.wanted.change(id, wantedValue(uint64(f.size), f.day))
 		switch {
 		case d.Blobs.Has(id):
 			t.held.change(id, isStored)
+		case f.isDropped:
+			t.held.change(id, isDropped)
 		case f.noRoom:
 			t.held.change(id, hasNoRoom)
 		default:

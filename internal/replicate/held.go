@@ -31,16 +31,22 @@ func (h *holding) has(id demes.Hash) bool {
 	return h != nil && (h.held.rows[id] == isStored || h.assumed[id])
 }
 
-// IsHeldByAny reports whether one of the given devices of a chat is known to hold a file, or left with it.
-// This device may be among them.
+// hasGot reports whether a peer is known to hold a file, or to be done with it. d.mu must be held.
+func (d *Drive) hasGot(by source, id demes.Hash) bool {
+	f := d.files[id]
+	return d.holds(by, id) || f != nil && f.doneWith[by]
+}
+
+// IsHeldByAny reports whether one of the given devices of a chat is known to hold a file, to be done with it, or to
+// have left with it. This device may be among them.
 func (d *Drive) IsHeldByAny(chat demes.ChatID, id demes.Hash, devices []demes.DeviceID) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.ContainsFunc(devices, func(device demes.DeviceID) bool {
 		if device == d.Self {
-			return d.Blobs.Has(id)
+			return d.Blobs.Has(id) || d.files[id] != nil && d.files[id].isDropped
 		}
-		return d.hasHeld(source{device, chat}, id)
+		return d.hasHeld(source{device, chat}, id) || d.hasGot(source{device, chat}, id)
 	})
 }
 
@@ -50,7 +56,7 @@ func (d *Drive) lacksRoom(by source, id demes.Hash) bool {
 	return h != nil && h.held.rows[id] == hasNoRoom
 }
 
-// recordHeld replaces the list of the files that a peer holds, or has no room for, with its full announcement.
+// recordHeld replaces a peer's list of held files with its full announcement.
 func (d *Drive) recordHeld(by source, files *wire.FilesHeld) {
 	var next list
 	for _, id := range files.GetFiles() {
@@ -59,10 +65,14 @@ func (d *Drive) recordHeld(by source, files *wire.FilesHeld) {
 	for _, id := range files.GetNoRoom() {
 		next.put(wire.HashOf(id), hasNoRoom)
 	}
+	for _, id := range files.GetDropped() {
+		next.put(wire.HashOf(id), isDropped)
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for id, value := range next.rows {
 		d.retryIfNew(by, id, value)
+		d.markDoneIfDeleted(by, id, value)
 	}
 	for id := range d.holdingOf(by).held.rows {
 		d.markDoneIfDeleted(by, id, next.rows[id])
@@ -112,6 +122,7 @@ func (d *Drive) markAnnounced(by source) {
 // Copies counts the devices that hold a complete copy of a file, and says what the file waits for.
 type Copies struct {
 	Here    bool // this device
+	Dropped bool // this device has dropped it to make room
 	Members int  // devices of members, with this one
 	Keepers int
 	Server  demes.ServerCopy // at the best of the keepers; empty without any, or if the file is not here
@@ -157,6 +168,7 @@ func (d *Drive) countCopies(in Chat, chat demes.ChatID, id demes.Hash) (c Copies
 		}
 	}
 	if f := d.files[id]; f != nil {
+		c.Dropped = f.isDropped && !c.Here
 		c.Waits, c.Holder = d.waitOf(in, chat, f, c)
 	}
 	if c.Here {

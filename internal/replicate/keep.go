@@ -117,7 +117,7 @@ func (d *Drive) prefetch(f *file) {
 }
 
 // filesToFetch returns the files that this device should fetch in the background now and has room for, the
-// smallest first. It marks those that it has no room for.
+// smallest first. It marks those that it has no room for. A keeper makes room.
 func (d *Drive) filesToFetch(now time.Time) (out []*file) {
 	free, err := d.Blobs.Free()
 	if err != nil {
@@ -129,12 +129,25 @@ func (d *Drive) filesToFetch(now time.Time) (out []*file) {
 		chats[id] = in
 	}
 	d.mu.Lock()
-	defer d.mu.Unlock()
-	var wanted []*file
+	var evicted []*file
+	if wanted := d.missingFiles(chats, now); d.Keeper {
+		out, evicted = d.admitByEviction(wanted, chats, free)
+	} else {
+		out = d.admit(wanted, chats, free)
+	}
+	d.mu.Unlock()
+	d.finishDrop(evicted)
+	return out
+}
+
+// missingFiles returns the files that this device should fetch in the background now, the smallest first. d.mu must be
+// held.
+func (d *Drive) missingFiles(chats map[demes.ChatID]Chat, now time.Time) (wanted []*file) {
 	for id, f := range d.files {
 		isFetching := f.round != nil || f.batched
 		switch {
 		case isFetching || d.Blobs.Has(id) || d.isHidden(f):
+		case f.isDropped && !d.isRequested(f):
 		case d.waitsForWaking(f):
 			if !f.noRoom && f.size > d.Limits.Small { // so the next in line makes the copy
 				f.noRoom = true
@@ -144,10 +157,15 @@ func (d *Drive) filesToFetch(now time.Time) (out []*file) {
 			wanted = append(wanted, f)
 		}
 	}
+	slices.SortFunc(wanted, func(a, b *file) int { return cmp.Compare(a.size, b.size) })
+	return wanted
+}
+
+// admit returns those of the wanted files that fit, and marks the others. d.mu must be held.
+func (d *Drive) admit(wanted []*file, chats map[demes.ChatID]Chat, free int64) (out []*file) {
 	if len(wanted) == 0 {
 		return nil
 	}
-	slices.SortFunc(wanted, func(a, b *file) int { return cmp.Compare(a.size, b.size) })
 	used := d.used()
 	for _, f := range wanted {
 		begun := d.Blobs.HasPart(f.id) // its space is counted already
@@ -171,7 +189,7 @@ func (d *Drive) shouldReplicate(f *file, chats map[demes.ChatID]Chat, now time.T
 	if f.size <= d.Limits.Small || d.Keeper || f.isInherited() {
 		return true
 	}
-	if now.Before(f.since.Add(d.Limits.AnnounceGrace)) {
+	if now.Before(f.since.Add(d.Limits.AnnounceGrace)) || f.isRetired { // its copies are not known
 		return false
 	}
 	for _, chat := range f.chats() {
@@ -211,7 +229,7 @@ func (d *Drive) isNext(in Chat, chat demes.ChatID, id demes.Hash) bool {
 			break
 		}
 		online := in.indirect[device] || d.Network.IsUp(device)
-		canCopy := !peer.Keeper && !d.holds(by, id) && !d.lacksRoom(by, id)
+		canCopy := !peer.Keeper && !d.hasGot(by, id) && !d.lacksRoom(by, id)
 		if canCopy && online && bytes.Compare(rank(device, peer.Account), mine) < 0 {
 			missing--
 		}
@@ -230,10 +248,7 @@ type usage struct {
 // used returns the disk usage of the stored files. Partial files are counted at their full size. d.mu must be
 // held.
 func (d *Drive) used() usage {
-	u := usage{chat: map[demes.ChatID]int64{}, author: map[Message]int64{}}
-	if d.Keeper && d.HomeChats != nil {
-		u.homes = d.HomeChats()
-	}
+	u := d.noUsage()
 	for id, f := range d.files {
 		if f.batched || d.Blobs.HasPart(id) {
 			u.add(f)
@@ -242,13 +257,26 @@ func (d *Drive) used() usage {
 	return u
 }
 
+func (d *Drive) noUsage() usage {
+	u := usage{chat: map[demes.ChatID]int64{}, author: map[Message]int64{}}
+	if d.Keeper && d.HomeChats != nil {
+		u.homes = d.HomeChats()
+	}
+	return u
+}
+
 // add adds the size of f to the total, and once to each chat and author that sent it.
-func (u *usage) add(f *file) {
-	u.total += f.size
+func (u *usage) add(f *file) { u.change(f, f.size) }
+
+// remove undoes add.
+func (u *usage) remove(f *file) { u.change(f, -f.size) }
+
+func (u *usage) change(f *file, bytes int64) {
+	u.total += bytes
 	if len(f.sent) == 1 { // as nearly all
 		for m := range f.sent {
-			u.chat[m.Chat] += f.size
-			u.author[authorOf(m)] += f.size
+			u.chat[m.Chat] += bytes
+			u.author[authorOf(m)] += bytes
 		}
 		return
 	}
@@ -257,10 +285,10 @@ func (u *usage) add(f *file) {
 		authors[authorOf(m)] = true
 	}
 	for _, chat := range f.chats() {
-		u.chat[chat] += f.size
+		u.chat[chat] += bytes
 	}
 	for author := range authors {
-		u.author[author] += f.size
+		u.author[author] += bytes
 	}
 }
 

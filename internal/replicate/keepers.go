@@ -17,6 +17,7 @@ func (d *Drive) serverCopy(in Chat, chat demes.ChatID, id demes.Hash) (best deme
 		case best == demes.ServerCopyUploading:
 		case d.lacksRoom(by, id):
 			best = demes.ServerCopyFull
+		case d.hasGot(by, id): // it has dropped the file, which nobody waits for
 		case d.Network.IsUp(device):
 			best = demes.ServerCopyUploading
 		case best == "":

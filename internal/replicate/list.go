@@ -17,12 +17,19 @@ const (
 	maxChanges = 4_096
 )
 
-// The values in a list of held files. In a list of wanted files, the value is the size plus 1.
+// The values in a list of held files.
 const (
 	unlisted = iota
 	isStored
 	hasNoRoom
+	isDropped
 )
+
+// sizeBits is how many bits of a value in a list of wanted files have the size. The others have the day.
+const sizeBits = 40
+
+// wantedValue returns the value of a file in a list of wanted files.
+func wantedValue(size uint64, sent day) uint64 { return uint64(sent)<<sizeBits + size + 1 }
 
 // list maps file ids to values, and maintains a checksum by which two devices compare their copies of it. The zero
 // list is empty.
@@ -71,10 +78,13 @@ func (l *list) hasSum(changes *wire.ListChanges) bool { return l.sum == wire.Has
 func (l *list) asHeld() *wire.FilesHeld {
 	out := &wire.FilesHeld{}
 	for id, value := range l.rows {
-		if value == isStored {
+		switch value {
+		case isStored:
 			out.Files = append(out.Files, id[:])
-		} else {
+		case hasNoRoom:
 			out.NoRoom = append(out.NoRoom, id[:])
+		case isDropped:
+			out.Dropped = append(out.Dropped, id[:])
 		}
 	}
 	return out
@@ -84,7 +94,7 @@ func (l *list) asHeld() *wire.FilesHeld {
 func (l *list) asWanted() *wire.FilesWanted {
 	out := &wire.FilesWanted{}
 	for id, value := range l.rows {
-		out.Files = append(out.Files, &wire.FileWanted{Id: id[:], Size: value - 1})
+		out.Files = append(out.Files, &wire.FileWanted{Id: id[:], Size: (value - 1) % (1 << sizeBits), Day: uint32(value >> sizeBits)})
 	}
 	return out
 }

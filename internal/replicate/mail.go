@@ -63,10 +63,10 @@ func (d *Drive) SmallFiles(chat demes.ChatID) (files []SmallFile, ok bool) {
 	in := d.Network.Chat(chat)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for id, f := range d.files {
-		if message, isIn := d.messageOf(f, chat); isIn && f.size <= demes.MaxMailedInParts {
+	for id, f := range d.filesOf(chat) {
+		if message, _ := d.messageOf(f, chat); f.size <= demes.MaxMailedInParts {
 			isHere, isHidden := d.Blobs.Has(id), d.isHidden(f)
-			if isHidden && !isHere {
+			if !isHere && (isHidden || f.isDropped) {
 				continue
 			}
 			author, isPeer := in.Peers[message.Device]
@@ -99,11 +99,11 @@ func (d *Drive) OfflineWithout(chat demes.ChatID, ids ...demes.Hash) []demes.Dev
 	return d.offlineWithout(in, chat, ids...)
 }
 
-// offlineWithout returns the unreachable members' devices that hold none of the files. d.mu must be held.
+// offlineWithout returns the unreachable members' devices that have got none of the files. d.mu must be held.
 func (d *Drive) offlineWithout(in Chat, chat demes.ChatID, ids ...demes.Hash) (devices []demes.DeviceID) {
 	for device, peer := range in.Peers {
-		holds := func(id demes.Hash) bool { return d.holds(source{device, chat}, id) }
-		if !peer.Keeper && !d.isReachable(in, device) && !slices.ContainsFunc(ids, holds) {
+		hasGot := func(id demes.Hash) bool { return d.hasGot(source{device, chat}, id) }
+		if !peer.Keeper && !d.isReachable(in, device) && !slices.ContainsFunc(ids, hasGot) {
 			devices = append(devices, device)
 		}
 	}
@@ -154,7 +154,10 @@ func (d *Drive) RecordReceipt(chat demes.ChatID, from demes.DeviceID, holds, lac
 		}
 	}
 	for _, id := range lacks {
-		changed = changed || d.holds(by, id)
+		changed = changed || d.hasGot(by, id)
+		if f := d.files[id]; f != nil {
+			delete(f.doneWith, by)
+		}
 		delete(h.assumed, id)
 		h.held.set(id, unlisted)
 	}
@@ -240,7 +243,7 @@ func (d *Drive) reserve(chat demes.ChatID, id demes.Hash, size int64) (*file, er
 	switch {
 	case f == nil || !f.isIn(chat):
 		return nil, ErrNotYet
-	case d.Blobs.Has(id) || d.isHidden(f):
+	case d.Blobs.Has(id) || d.isHidden(f) || f.isDropped:
 		return nil, nil
 	case f.round != nil || f.batched:
 		return nil, ErrNotYet

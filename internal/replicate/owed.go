@@ -88,7 +88,8 @@ func (d *Drive) isOwed(in Chat, m Message, f *file, debt Debt) bool {
 
 // markDoneIfDeleted records that a peer is done with a file, if its new list value shows that. d.mu must be held.
 func (d *Drive) markDoneIfDeleted(by source, id demes.Hash, value uint64) {
-	if f := d.files[id]; f != nil && value != isStored && d.holds(by, id) {
+	hasDeleted := value == isDropped || value != isStored && d.holds(by, id)
+	if f := d.files[id]; f != nil && hasDeleted {
 		f.markDone(by)
 	}
 }
@@ -105,7 +106,7 @@ func (d *Drive) isLacked(in Chat, m Message, f *file, debt Debt) bool {
 	for device, peer := range in.Peers {
 		by := source{device, m.Chat}
 		isReader := debt.isDueTo(peer) && device != m.Event.Device
-		if isReader && !d.holds(by, f.id) && !f.doneWith[by] {
+		if isReader && !d.hasGot(by, f.id) {
 			return true
 		}
 	}
@@ -177,10 +178,10 @@ func (d *Drive) SoleCopies(chat demes.ChatID) (all []Reference) {
 	in := d.Network.Chat(chat)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for id, f := range d.files {
-		event, isIn := d.messageOf(f, chat)
+	for id, f := range d.filesOf(chat) {
+		event, _ := d.messageOf(f, chat)
 		isOwn := event.Device == d.Self || in.isOwnPeer(event.Device)
-		if !isIn || !isOwn || d.mailed[chat][id].IsPosted {
+		if !isOwn || d.mailed[chat][id].IsPosted {
 			continue
 		}
 		m := Message{chat, event}

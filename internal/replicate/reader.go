@@ -49,6 +49,7 @@ func (d *Drive) Open(ctx context.Context, id demes.Hash, key chunks.Key) (*Reade
 	if err := d.checkSpaceFor(f); err != nil {
 		return nil, err
 	}
+	d.undrop(f)
 	r := &Reader{drive: d, file: f, box: chunks.NewBox(key), sealed: make([]byte, chunks.SealedSize)}
 	r.ctx, r.cancel = context.WithCancelCause(ctx)
 	if !d.Blobs.Has(id) && d.trackGoroutine() {
@@ -111,12 +112,24 @@ func (r *Reader) wait(news <-chan struct{}, late *time.Timer) error {
 	case <-news:
 		return nil
 	case <-late.C:
-		return demes.Problem(demes.CodeUnreachable, "Nobody who has this file can be reached", "They are offline, or your networks cannot connect. Try again later, or in another network.")
+		return r.drive.whyUnreachable(r.file)
 	case <-r.ctx.Done():
 		return context.Cause(r.ctx)
 	case <-r.drive.ctx.Done():
 		return demes.ShuttingDown()
 	}
+}
+
+// whyUnreachable returns the error for a file that nobody has sent in time.
+func (d *Drive) whyUnreachable(f *file) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, chat := range f.chats() {
+		if d.isDroppedByKeeper(d.Network.Chat(chat), chat, f) {
+			return demes.Problem(demes.CodeUnreachable, "The server has dropped this file to make room", "It fetches the file again when somebody who has it is online.")
+		}
+	}
+	return demes.Problem(demes.CodeUnreachable, "Nobody who has this file can be reached", "They are offline, or your networks cannot connect. Try again later, or in another network.")
 }
 
 // Size returns the size of the file.

@@ -17,6 +17,9 @@ const saveInterval = time.Minute
 type Store interface {
 	LoadFileState(chat demes.ChatID) ([]byte, error)
 	SaveFileState(chat demes.ChatID, known []byte) error
+
+	// SentAt returns the time of a message, or the zero time if that is not stored.
+	SentAt(Message) time.Time
 }
 
 // SaveState persists the replication state of the chats that have changed, and logs failures.
@@ -62,11 +65,8 @@ func (d *Drive) snapshot(chat demes.ChatID) *wire.FilesKnown {
 			others = append(others, by)
 		}
 	}
-	for id, f := range d.files {
-		if !f.isIn(chat) {
-			continue
-		}
-		one := &wire.FileKnown{Id: slices.Clone(id[:])}
+	for id, f := range d.filesOf(chat) {
+		one := &wire.FileKnown{Id: slices.Clone(id[:]), Dropped: f.isDropped, Day: uint32(f.day)}
 		for _, by := range others {
 			if d.hasHeld(by, id) {
 				one.Held = append(one.Held, number(by.device))
@@ -131,6 +131,8 @@ func (d *Drive) restore(chat demes.ChatID, known *wire.FilesKnown) {
 		if d.files[id] == nil {
 			continue
 		}
+		d.files[id].isDropped = f.GetDropped() && !d.Blobs.Has(id)
+		d.files[id].day = max(d.files[id].day, day(f.GetDay()))
 		for m := range d.files[id].sent {
 			delete(d.holdingOf(source{m.Event.Device, chat}).assumed, id)
 		}

@@ -7,6 +7,9 @@
 //
 //	replicate.go the files, and the messages that reference them
 //	keep.go      background fetching and disk quotas
+//	evict.go     what a keeper drops for a file that does not fit
+//	release.go   what a user drops to make room
+//	age.go       the age of files, and which ones are too old for the lists
 //	sleep.go     restrictions while this device sleeps
 //	indirect.go   members of a very large chat that are connected only on demand
 //	round.go     one attempt to fetch a file, from several members at once
@@ -28,6 +31,7 @@ package replicate
 import (
 	"context"
 	"errors"
+	"iter"
 	"log/slog"
 	"maps"
 	"slices"
@@ -74,6 +78,8 @@ type Chat struct {
 type Peer struct {
 	Account   demes.AccountID
 	Keeper    bool
+	IsBrowser bool   // it can lose its files
+	JoinedMs  int64  // the log time of its admission
 	ReadsFrom uint64 // the first log index that it may read; 0: it is a keeper, or is leaving
 	Since     uint64 // the log index of its admission; a device that returns has a higher one
 }
@@ -118,12 +124,14 @@ type Drive struct {
 
 	mu      sync.Mutex
 	files   map[demes.Hash]*file
-	former  map[source]*holding    // the last lists of the devices that have left, for receipts
-	others  map[source]*holding    // the file lists that each peer has announced
-	unsaved map[demes.ChatID]bool  // chats whose state is not persisted yet
-	serving map[demes.DeviceID]int // streams
-	debts   map[Reference]Debt     // of the messages that are deleted on this device
-	changed chan struct{}          // closed and replaced when something has changed
+	byChat  map[demes.ChatID]map[demes.Hash]*file // those that a chat has ever referenced; see filesOf
+	former  map[source]*holding                   // the last lists of the devices that have left, for receipts
+	others  map[source]*holding                   // the file lists that each peer has announced
+	unsaved map[demes.ChatID]bool                 // chats whose state is not persisted yet
+	serving map[demes.DeviceID]int                // streams
+	arrived map[demes.DeviceID]bool               // those that have connected since the last announcements
+	debts   map[Reference]Debt                    // of the messages that are deleted on this device
+	changed chan struct{}                         // closed and replaced when something has changed
 	started bool
 	closed  bool
 
@@ -147,6 +155,11 @@ type file struct {
 	withdrawn        map[Message]bool        // only on a keeper: see wanted.go
 	doneWith         map[source]bool         // the peers that have held it, and deleted it; nil: none
 	noRoom           bool                    // this device should store it, and cannot
+	isDropped        bool                    // to make room; it is fetched again only on request
+	isDropping       bool                    // it is about to be, so no peer may rely on this copy
+	requests         map[source]time.Time    // for a file that this keeper has dropped
+	day              day                     // of its newest message; 0: not known yet
+	isRetired        bool                    // it is too old for the lists
 	shown            map[demes.ChatID]Copies // what Copies returned last
 	badPeers         map[demes.DeviceID]bool // they sent altered chunks of it
 	round            *round                  // fetches it now; nil: nothing does
@@ -172,8 +185,9 @@ func New(cfg Config) *Drive {
 	}
 	d := &Drive{
 		Config: cfg, files: map[demes.Hash]*file{}, others: map[source]*holding{}, former: map[source]*holding{}, unsaved: map[demes.ChatID]bool{},
-		serving: map[demes.DeviceID]int{}, changed: make(chan struct{}), mailed: map[demes.ChatID]map[demes.Hash]PostStatus{},
-		debts: map[Reference]Debt{}, endedDebts: map[demes.ChatID][]Reference{},
+		serving: map[demes.DeviceID]int{}, arrived: map[demes.DeviceID]bool{},
+		changed: make(chan struct{}), mailed: map[demes.ChatID]map[demes.Hash]PostStatus{},
+		byChat: map[demes.ChatID]map[demes.Hash]*file{}, debts: map[Reference]Debt{}, endedDebts: map[demes.ChatID][]Reference{},
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.awake, d.fallAsleep = context.WithCancel(d.ctx)
@@ -213,7 +227,11 @@ func (d *Drive) Close() error {
 func (d *Drive) Add(m Message, id demes.Hash, size int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.addReference(m, id, size) && m.Event.Device != d.Self {
+	isNew := d.addReference(m, id, size)
+	if isNew && d.started {
+		d.files[id].day, d.files[id].isRetired = 0, false // it may be forwarded
+	}
+	if isNew && m.Event.Device != d.Self {
 		d.holdingOf(source{m.Event.Device, m.Chat}).assumed[id] = true // until it announces its list
 	}
 }
@@ -233,6 +251,10 @@ func (d *Drive) addReference(m Message, id demes.Hash, size int64) bool {
 		return false
 	}
 	f.sent[m] = true
+	if d.byChat[m.Chat] == nil {
+		d.byChat[m.Chat] = map[demes.Hash]*file{}
+	}
+	d.byChat[m.Chat][id] = f
 	d.notifyWatchers()
 	return true
 }
@@ -260,10 +282,7 @@ func (d *Drive) Drop(m Message, id demes.Hash) {
 func (d *Drive) DropChat(chat demes.ChatID) {
 	var unused []demes.Hash
 	d.mu.Lock()
-	for id, f := range d.files {
-		if !f.isIn(chat) {
-			continue
-		}
+	for id, f := range d.filesOf(chat) {
 		delete(f.shown, chat)
 		maps.DeleteFunc(f.sent, func(m Message, _ bool) bool { return m.Chat == chat })
 		if len(f.sent) == 0 {
@@ -276,6 +295,7 @@ func (d *Drive) DropChat(chat demes.ChatID) {
 	maps.DeleteFunc(d.debts, func(ref Reference, _ Debt) bool { return ref.Chat == chat })
 	delete(d.endedDebts, chat)
 	delete(d.mailed, chat)
+	delete(d.byChat, chat)
 	d.unsaved[chat] = true // in case the old state is being persisted right now
 	d.notifyWatchers()
 	d.mu.Unlock()
@@ -287,7 +307,21 @@ func (d *Drive) DropChat(chat demes.ChatID) {
 // forget removes a file from memory and cancels its fetch, but leaves it on disk. d.mu must be held.
 func (d *Drive) forget(f *file) {
 	delete(d.files, f.id)
+	for _, files := range d.byChat {
+		delete(files, f.id)
+	}
 	f.round.stop()
+}
+
+// filesOf yields the files that a chat references. d.mu must be held.
+func (d *Drive) filesOf(chat demes.ChatID) iter.Seq2[demes.Hash, *file] {
+	return func(yield func(demes.Hash, *file) bool) {
+		for id, f := range d.byChat[chat] {
+			if f.isIn(chat) && !yield(id, f) {
+				return
+			}
+		}
+	}
 }
 
 // RemoveIfUnused deletes a file from the disk if no message references it.
@@ -330,8 +364,7 @@ func (d *Drive) chats() map[demes.ChatID]Chat {
 	return out
 }
 
-// Wake makes the drive re-evaluate what to fetch and announce. Call it when a member has connected, or a chat's
-// members have changed.
+// Wake makes the drive re-evaluate what to fetch and announce. Call it when a chat's members have changed.
 func (d *Drive) Wake() {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -30,6 +30,7 @@ type group struct {
 	mu      sync.Mutex
 	members map[demes.DeviceID]*member
 	news    chan struct{}
+	sentAt  map[Message]time.Time
 	streams atomic.Int64 // that were opened
 	asked   atomic.Int64 // bytes that their openers sent
 }
@@ -99,7 +100,8 @@ func (m *member) setDown(down bool) {
 	m.g.mu.Unlock()
 	for _, other := range m.g.members {
 		if other.Drive != nil {
-			other.Wake()
+			other.Connected(m.self)
+			m.Connected(other.self)
 		}
 	}
 }
@@ -499,4 +501,11 @@ func TestAFullDiskIsNamed(t *testing.T) {
 	if left, _ := filepath.Glob(all[1].dir + "/*"); len(left) != 0 {
 		t.Errorf("%s is on the disk", left[0])
 	}
+}
+
+// SentAt implements Store.
+func (m *member) SentAt(message Message) time.Time {
+	m.g.mu.Lock()
+	defer m.g.mu.Unlock()
+	return m.g.sentAt[message]
 }

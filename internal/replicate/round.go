@@ -128,12 +128,16 @@ func (d *Drive) sourcesOf(f *file) []source {
 				continue
 			}
 			seen[device] = true
-			if d.holds(source{device, m.Chat}, f.id) || device == m.Event.Device {
-				first = append(first, source{device, m.Chat})
-			} else {
-				others = append(others, source{device, m.Chat})
+			switch by := (source{device, m.Chat}); {
+			case d.holds(by, f.id) || device == m.Event.Device && !f.doneWith[by]:
+				first = append(first, by)
+			default:
+				others = append(others, by)
 			}
 		}
+	}
+	if len(first) > 0 { // a request would make a keeper fetch what it has dropped
+		others = slices.DeleteFunc(others, func(by source) bool { return f.doneWith[by] })
 	}
 	for _, list := range [][]source{first, others} {
 		rand.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
@@ -188,6 +192,7 @@ func (r *round) end() {
 	r.drive.mu.Lock()
 	defer r.drive.mu.Unlock()
 	r.file.round = nil
+	r.file.isDropped = r.file.isDropped && r.err != nil
 	close(r.done)
 	r.drive.notifyWatchers()
 }

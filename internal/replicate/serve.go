@@ -96,6 +96,9 @@ func (d *Drive) handleRequest(from demes.DeviceID, s *stream) error {
 	if ids := ask.GetSmallFiles(); len(ids) > 0 {
 		return d.serveBatch(chat, ids, s)
 	}
+	if ids := ask.GetDropping(); len(ids) > 0 {
+		return s.send(wire.Marshal(d.confirmHeld(source{from, chat}, ids)))
+	}
 	if part := ask.GetConfirm(); part != nil {
 		signed, err := d.Confirm(chat, part)
 		return errors.Join(err, s.send(wire.Marshal(signed)))
@@ -103,6 +106,7 @@ func (d *Drive) handleRequest(from demes.DeviceID, s *stream) error {
 	if journey := ask.GetJourney(); journey != nil && d.ServeTrace != nil {
 		return d.ServeTrace(from, chat, journey, exchange{s})
 	}
+	d.recordRequest(source{from, chat}, wire.HashOf(ask.GetFile()))
 	return d.serveFile(chat, wire.HashOf(ask.GetFile()), s)
 }
 

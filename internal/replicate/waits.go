@@ -44,12 +44,12 @@ func (d *Drive) waitOf(in Chat, chat demes.ChatID, f *file, c Copies) (wait deme
 	status, hasMailbox := d.mailed[chat]
 	isSmall := f.size <= demes.MaxMailedInParts
 	if !c.Here {
-		if len(in.Peers) == 0 || d.mayFetch(in, chat, f.id, c) {
+		if len(in.Peers) == 0 || d.mayFetch(in, chat, f.id, c) || d.needsRequest(in, chat, f) {
 			return "", holder
 		}
 		holder = d.preferredHolder(in, chat, f.id, message.Device)
 		comesByMail := hasMailbox && isSmall && status[f.id].Waits != demes.WaitsForConnection
-		if comesByMail && !f.noRoom {
+		if comesByMail && !f.noRoom && !f.isDropped {
 			return demes.WaitsForMailbox, holder
 		}
 		return demes.WaitsForConnection, holder
@@ -79,6 +79,23 @@ func (d *Drive) mayFetch(in Chat, chat demes.ChatID, id demes.Hash, c Copies) bo
 	}
 	for device := range in.Peers {
 		if d.isReachable(in, device) {
+			return true
+		}
+	}
+	return false
+}
+
+// needsRequest reports whether only the user's request brings f back to a keeper that has dropped it. d.mu must be held.
+func (d *Drive) needsRequest(in Chat, chat demes.ChatID, f *file) bool {
+	isFetchedUnasked := f.size <= d.Limits.Small && !f.isDropped
+	return !isFetchedUnasked && d.isDroppedByKeeper(in, chat, f)
+}
+
+// isDroppedByKeeper reports whether a connected keeper of a chat has dropped f. d.mu must be held.
+func (d *Drive) isDroppedByKeeper(in Chat, chat demes.ChatID, f *file) bool {
+	for device, peer := range in.Peers {
+		by := source{device, chat}
+		if peer.Keeper && f.doneWith[by] && !d.holds(by, f.id) && d.Network.IsUp(device) {
 			return true
 		}
 	}

@@ -19,8 +19,8 @@ import (
 const (
 	// maxWanting limits the devices that are tracked for each file.
 	maxWanting = 16
-	// maxKeeperFiles limits the files that a keeper tracks for each chat.
-	maxKeeperFiles = maxListed
+	// maxKeeperFiles limits the files that a keeper tracks for each chat. Members who were away still name older ones.
+	maxKeeperFiles = 2 * maxListed
 )
 
 // recordWanted replaces the list of a chat's files that a member wants this keeper (keyless storage peer) to
@@ -32,24 +32,23 @@ func (d *Drive) recordWanted(chat demes.ChatID, from demes.DeviceID, wanted *wir
 	}
 	d.mu.Lock()
 	room := maxKeeperFiles
-	for _, f := range d.files {
-		if f.isIn(chat) {
-			room--
-		}
+	for range d.filesOf(chat) {
+		room--
 	}
 	wants, said := idSet{}, list{}
-	for _, w := range wanted.GetFiles()[:min(len(wanted.GetFiles()), maxKeeperFiles)] {
+	for _, w := range wanted.GetFiles()[:min(len(wanted.GetFiles()), maxListed)] {
 		id, size := wire.HashOf(w.GetId()), w.GetSize()
-		said.set(id, size+1)
+		said.set(id, wantedValue(size, day(w.GetDay())))
 		if d.files[id] == nil {
 			room--
 		}
 		if size <= chunks.MaxFile && (d.files[id] != nil || room >= 0) {
 			wants[id] = true
 			d.addWanted(m, id, int64(size))
+			d.files[id].day = max(d.files[id].day, day(w.GetDay())) // so one member cannot make it look old
 		}
 	}
-	for id, f := range d.files {
+	for id, f := range d.byChat[chat] {
 		if f.sent[m] && !wants[id] {
 			delete(f.sent, m)
 			f.withdrawn[m] = true
@@ -98,7 +97,7 @@ func (d *Drive) addWanted(m Message, id demes.Hash, size int64) {
 func (d *Drive) removeUnwanted(chat demes.ChatID, in Chat) {
 	var over []demes.Hash
 	d.mu.Lock()
-	for id, f := range d.files {
+	for id, f := range d.byChat[chat] {
 		if !f.isUnwanted(in, chat) {
 			continue
 		}

@@ -18,7 +18,7 @@ func (m Messages) completeFile(c *chat.Chat, f *demes.FileView, sentAt time.Time
 	}
 	copies := m.drive.Copies(m.chat, id)
 	f.Here, f.Copies, f.Keepers, f.Waits = copies.Here, copies.Members, copies.Keepers, copies.Waits
-	f.PostedPercent = copies.PostedPercent
+	f.PostedPercent, f.Dropped = copies.PostedPercent, copies.Dropped
 	isBeyondMail := f.Size > demes.MaxMailedInParts || f.Reduced != nil
 	if isMine && isBeyondMail && c.Facts().State().LinksBrowsers() {
 		f.Server = copies.Server
@@ -35,6 +35,7 @@ func (m Messages) completeFile(c *chat.Chat, f *demes.FileView, sentAt time.Time
 	id, _ = demes.ParseHash(f.Reduced.ID) // this node wrote it
 	reduced := m.drive.Copies(m.chat, id)
 	f.Reduced.Here = reduced.Here
+	f.Dropped = f.Dropped || reduced.Dropped && !f.Here
 	bothMissing := !f.Here && f.Waits != "" && reduced.Waits == demes.WaitsForMailbox
 	if bothMissing || f.Here && reduced.Waits.IsUnposted() {
 		f.Waits, f.PostedPercent, f.LackedBy = reduced.Waits, reduced.PostedPercent, nil

@@ -15439,6 +15439,7 @@ type FileAsk struct {
 	WantedChanges *ListChanges           `protobuf:"bytes,304,opt,name=wanted_changes,json=wantedChanges,proto3" json:"wanted_changes,omitempty"` // with held_changes, to a keeper
 	SmallFiles    [][]byte               `protobuf:"bytes,305,rep,name=small_files,json=smallFiles,proto3" json:"small_files,omitempty"`          // instead of file: asks for all of these files, of one chunk each
 	Move          *MoveFetch             `protobuf:"bytes,306,opt,name=move,proto3" json:"move,omitempty"`                                        // instead of file: from another device of the receiver's account
+	Dropping      [][]byte               `protobuf:"bytes,307,rep,name=dropping,proto3" json:"dropping,omitempty"`                                // instead of file: answered by FilesHeld. No field can go: none tells and asks at once
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -15543,6 +15544,13 @@ func (x *FileAsk) GetMove() *MoveFetch {
 	return nil
 }
 
+func (x *FileAsk) GetDropping() [][]byte {
+	if x != nil {
+		return x.Dropping
+	}
+	return nil
+}
+
 // ListChanges says what has changed in a list of files (spec/contents.md#lists-of-files).
 type ListChanges struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -15599,7 +15607,7 @@ func (x *ListChanges) GetSum() []byte {
 type ListRow struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	File          []byte                 `protobuf:"bytes,1,opt,name=file,proto3" json:"file,omitempty"`
-	Value         uint64                 `protobuf:"varint,2,opt,name=value,proto3" json:"value,omitempty"` // 0: not listed. Held: 1 here, 2 no room. Wanted: the size plus 1
+	Value         uint64                 `protobuf:"varint,2,opt,name=value,proto3" json:"value,omitempty"` // 0: not listed. Held: 1 here, 2 no room, 3 dropped. Wanted: the size plus 1, plus the day × 2^40
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -15767,6 +15775,7 @@ type FilesHeld struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Files         [][]byte               `protobuf:"bytes,1,rep,name=files,proto3" json:"files,omitempty"`
 	NoRoom        [][]byte               `protobuf:"bytes,300,rep,name=no_room,json=noRoom,proto3" json:"no_room,omitempty"` // it should keep these, and has no room: others have to
+	Dropped       [][]byte               `protobuf:"bytes,301,rep,name=dropped,proto3" json:"dropped,omitempty"`             // it has dropped these to make room. no_room cannot go: that one still waits for them
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -15811,6 +15820,13 @@ func (x *FilesHeld) GetFiles() [][]byte {
 func (x *FilesHeld) GetNoRoom() [][]byte {
 	if x != nil {
 		return x.NoRoom
+	}
+	return nil
+}
+
+func (x *FilesHeld) GetDropped() [][]byte {
+	if x != nil {
+		return x.Dropped
 	}
 	return nil
 }
@@ -16322,6 +16338,7 @@ type FileWanted struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Size          uint64                 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"` // in bytes, before encryption
+	Day           uint32                 `protobuf:"varint,3,opt,name=day,proto3" json:"day,omitempty"`   // of its message, since 1970. No field can go: a new keeper has no other source of its age
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -16366,6 +16383,13 @@ func (x *FileWanted) GetId() []byte {
 func (x *FileWanted) GetSize() uint64 {
 	if x != nil {
 		return x.Size
+	}
+	return 0
+}
+
+func (x *FileWanted) GetDay() uint32 {
+	if x != nil {
+		return x.Day
 	}
 	return 0
 }
@@ -16428,6 +16452,8 @@ type FileKnown struct {
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Held          []uint32               `protobuf:"varint,2,rep,packed,name=held,proto3" json:"held,omitempty"`               // by these devices, counted from 0
 	Done          []uint32               `protobuf:"varint,7,rep,packed,name=done,proto3" json:"done,omitempty"`               // these have held it, and deleted it. Only stored, so it retires no field
+	Dropped       bool                   `protobuf:"varint,8,opt,name=dropped,proto3" json:"dropped,omitempty"`                // by this device. Only stored, so it retires no field
+	Day           uint32                 `protobuf:"varint,9,opt,name=day,proto3" json:"day,omitempty"`                        // of its newest message. Only stored, so it retires no field
 	Size          uint64                 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`                      // only on a keeper, like all that follows
 	Wanted        []uint32               `protobuf:"varint,4,rep,packed,name=wanted,proto3" json:"wanted,omitempty"`           // these devices say that a message has it
 	Gone          []uint32               `protobuf:"varint,5,rep,packed,name=gone,proto3" json:"gone,omitempty"`               // these said so, and do not any more
@@ -16485,6 +16511,20 @@ func (x *FileKnown) GetDone() []uint32 {
 		return x.Done
 	}
 	return nil
+}
+
+func (x *FileKnown) GetDropped() bool {
+	if x != nil {
+		return x.Dropped
+	}
+	return false
+}
+
+func (x *FileKnown) GetDay() uint32 {
+	if x != nil {
+		return x.Day
+	}
+	return 0
 }
 
 func (x *FileKnown) GetSize() uint64 {
@@ -18607,7 +18647,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04NONE\x10\x00\x12\n" +
 	"\n" +
 	"\x06WANTED\x10\x01\x12\b\n" +
-	"\x04HELD\x10\x02\"\xb2\x03\n" +
+	"\x04HELD\x10\x02\"\xcf\x03\n" +
 	"\aFileAsk\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04file\x18\x02 \x01(\fR\x04file\x12'\n" +
@@ -18619,7 +18659,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x0ewanted_changes\x18\xb0\x02 \x01(\v2\x15.demes.v1.ListChangesR\rwantedChanges\x12 \n" +
 	"\vsmall_files\x18\xb1\x02 \x03(\fR\n" +
 	"smallFiles\x12(\n" +
-	"\x04move\x18\xb2\x02 \x01(\v2\x13.demes.v1.MoveFetchR\x04move\"F\n" +
+	"\x04move\x18\xb2\x02 \x01(\v2\x13.demes.v1.MoveFetchR\x04move\x12\x1b\n" +
+	"\bdropping\x18\xb3\x02 \x03(\fR\bdropping\"F\n" +
 	"\vListChanges\x12%\n" +
 	"\x04rows\x18\x01 \x03(\v2\x11.demes.v1.ListRowR\x04rows\x12\x10\n" +
 	"\x03sum\x18\x02 \x01(\fR\x03sum\"3\n" +
@@ -18634,10 +18675,11 @@ const file_demes_proto_rawDesc = "" +
 	"\x04list\x18\x01 \x01(\fR\x04list\x12\x18\n" +
 	"\amissing\x18\x02 \x01(\fR\amissing\x12\x13\n" +
 	"\x04size\x18\xac\x02 \x01(\x04R\x04size\x12\x19\n" +
-	"\aholders\x18\xad\x02 \x03(\fR\aholders\";\n" +
+	"\aholders\x18\xad\x02 \x03(\fR\aholders\"V\n" +
 	"\tFilesHeld\x12\x14\n" +
 	"\x05files\x18\x01 \x03(\fR\x05files\x12\x18\n" +
-	"\ano_room\x18\xac\x02 \x03(\fR\x06noRoom\"p\n" +
+	"\ano_room\x18\xac\x02 \x03(\fR\x06noRoom\x12\x19\n" +
+	"\adropped\x18\xad\x02 \x03(\fR\adropped\"p\n" +
 	"\n" +
 	"ConfirmAsk\x12$\n" +
 	"\x05after\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x05after\x12\"\n" +
@@ -18685,19 +18727,22 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\"9\n" +
 	"\vFilesWanted\x12*\n" +
-	"\x05files\x18\x01 \x03(\v2\x14.demes.v1.FileWantedR\x05files\"0\n" +
+	"\x05files\x18\x01 \x03(\v2\x14.demes.v1.FileWantedR\x05files\"B\n" +
 	"\n" +
 	"FileWanted\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
-	"\x04size\x18\x02 \x01(\x04R\x04size\"Q\n" +
+	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x10\n" +
+	"\x03day\x18\x03 \x01(\rR\x03day\"Q\n" +
 	"\n" +
 	"FilesKnown\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\fR\adevices\x12)\n" +
-	"\x05files\x18\x02 \x03(\v2\x13.demes.v1.FileKnownR\x05files\"\x9e\x01\n" +
+	"\x05files\x18\x02 \x03(\v2\x13.demes.v1.FileKnownR\x05files\"\xca\x01\n" +
 	"\tFileKnown\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04held\x18\x02 \x03(\rR\x04held\x12\x12\n" +
-	"\x04done\x18\a \x03(\rR\x04done\x12\x12\n" +
+	"\x04done\x18\a \x03(\rR\x04done\x12\x18\n" +
+	"\adropped\x18\b \x01(\bR\adropped\x12\x10\n" +
+	"\x03day\x18\t \x01(\rR\x03day\x12\x12\n" +
 	"\x04size\x18\x03 \x01(\x04R\x04size\x12\x16\n" +
 	"\x06wanted\x18\x04 \x03(\rR\x06wanted\x12\x12\n" +
 	"\x04gone\x18\x05 \x03(\rR\x04gone\x12\x19\n" +

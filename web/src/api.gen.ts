@@ -2309,6 +2309,23 @@ export interface paths {
         patch: operations["change-storage"];
         trace?: never;
     };
+    "/storage/drop": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Drop files from this device, and keep their messages */
+        post: operations["drop-files"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/unlock": {
         parameters: {
             query?: never;
@@ -2965,6 +2982,11 @@ export interface components {
              * @enum {string}
              */
             room?: "low" | "full";
+            /**
+             * Format: int64
+             * @description The part of files that a reader still lacks.
+             */
+            undelivered?: number;
         };
         ChatsOutput: {
             chats: components["schemas"]["Chat"][];
@@ -3166,6 +3188,46 @@ export interface components {
              */
             unmailed?: number;
         };
+        DropFiles: {
+            /**
+             * Format: date-time
+             * @description Only the files that were last sent before this time.
+             */
+            before?: string;
+            /** @description Only the files of this chat. */
+            chat?: string;
+            /** @description Drop nothing, and ask no other device. */
+            dry_run?: boolean;
+            /** @description Only the files with these ids. */
+            files?: string[];
+            /** @description Also drop those of which no other device confirms a copy. They may be lost for good. */
+            last_copies?: boolean;
+        };
+        DroppedFile: {
+            chat: string;
+            dropped: boolean;
+            /**
+             * @description elsewhere: a connected device has it. last_copy: perhaps none has. owed: a reader waits for this copy, so it stays.
+             * @enum {string}
+             */
+            fate: "elsewhere" | "last_copy" | "owed";
+            id: string;
+            name: string;
+            /**
+             * Format: int64
+             * @description What it takes here, with its reduced copy.
+             */
+            size: number;
+        };
+        DroppedFiles: {
+            /** @description The chosen files that were on this device. */
+            files: components["schemas"]["DroppedFile"][];
+            /**
+             * Format: int64
+             * @description In bytes.
+             */
+            freed: number;
+        };
         EditInputBody: {
             /** @description The new text. At most 16 KiB of UTF-8. An empty one removes the caption of files. */
             text: string;
@@ -3225,6 +3287,8 @@ export interface components {
         File: {
             /** Format: int64 */
             copies: number;
+            /** @description The user has dropped it from this device to make room. Reading it fetches it again. */
+            dropped?: boolean;
             /** Format: int32 */
             duration_ms?: number;
             /** Format: int32 */
@@ -3738,6 +3802,16 @@ export interface components {
         };
         KeeperStorage: {
             chats?: components["schemas"]["ChatStorage"][];
+            /**
+             * Format: int64
+             * @description Their size.
+             */
+            undelivered_bytes?: number;
+            /**
+             * Format: int64
+             * @description The stored files that a reader still lacks. The others are dropped when space is needed.
+             */
+            undelivered_files?: number;
         };
         Keys: {
             missing?: components["schemas"]["Progress"];
@@ -4825,6 +4899,8 @@ export interface components {
             author: components["schemas"]["Peer"];
             /** Format: int64 */
             copies: number;
+            /** @description The user has dropped it from this device to make room. Reading it fetches it again. */
+            dropped?: boolean;
             /** Format: int32 */
             duration_ms?: number;
             /** Format: int32 */
@@ -11477,6 +11553,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Storage"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "drop-files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DropFiles"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DroppedFiles"];
                 };
             };
             /** @description Error */

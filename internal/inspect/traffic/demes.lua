@@ -916,14 +916,17 @@ schema = {
     [304] = { name = "wanted_changes", form = "message", encoding = 2, inner = "list_changes" },
     [305] = { name = "small_files", form = "size", encoding = 2, repeated = true },
     [306] = { name = "move", form = "message", encoding = 2, inner = "move_fetch" },
+    [307] = { name = "dropping", form = "size", encoding = 2, repeated = true },
   },
   ["file_wanted"] = {
     [1] = { name = "id", form = "hash", encoding = 2 },
     [2] = { name = "size", form = "uint", encoding = 0 },
+    [3] = { name = "day", form = "uint", encoding = 0 },
   },
   ["files_held"] = {
     [1] = { name = "files", form = "hash", encoding = 2, repeated = true },
     [300] = { name = "no_room", form = "hash", encoding = 2, repeated = true },
+    [301] = { name = "dropped", form = "size", encoding = 2, repeated = true },
   },
   ["files_wanted"] = {
     [1] = { name = "files", form = "message", encoding = 2, repeated = true, inner = "file_wanted" },

@@ -62,16 +62,25 @@ func (s *sentFiles) keepOwed(b *journal.Batch, event demes.EventID) {
 	if len(s.known[event]) == 0 || s.isStopped {
 		return
 	}
-	o := owedFiles{debt: replicate.Debt{Until: time.Now().Add(replicate.MaxDebtAge)}} // if it is not stored yet
-	if entry, isStored, _ := s.cfg.Store.Event(s.chat, event); isStored {
-		o.debt = debtOf(entry, replicate.MaxDebtAge)
-	}
+	o := owedFiles{debt: storedDebt(s.cfg.Store, s.chat, event)}
 	for _, f := range s.known[event] {
 		if s.cfg.Drive.IsOwed(replicate.Message{Chat: s.chat, Event: event}, f.id, o.debt) {
 			o.files = append(o.files, f)
 		}
 	}
 	s.setOwed(b, event, o)
+}
+
+// DebtOf returns who is owed the files of a message, and until when.
+func (r *Runner) DebtOf(event demes.EventID) replicate.Debt {
+	return storedDebt(r.cfg.Store, r.ID, event)
+}
+
+func storedDebt(store journal.Store, chat demes.ChatID, event demes.EventID) replicate.Debt {
+	if entry, isStored, _ := store.Event(chat, event); isStored {
+		return debtOf(entry, replicate.MaxDebtAge)
+	}
+	return replicate.Debt{Until: time.Now().Add(replicate.MaxDebtAge)}
 }
 
 // debtOf returns who is owed the files of a message, at most until it has an age.

@@ -1,7 +1,9 @@
 import { useEffect, useId, useState } from 'react'
 import type { Storage } from '../api/types'
+import { DropDialog } from '../files/DropDialog'
 import { sizeText } from '../files/size'
 import { useSession } from '../state/context'
+import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { useRequest } from './useRequest'
@@ -18,10 +20,11 @@ export function StoragePart() {
   const [storage, setStorage] = useState<Storage | null>(null)
   const { problem, busy, run } = useRequest()
   const id = useId()
-  useEffect(() => void run(async () => setStorage(await api.storage())), [api, run])
+  const [isDropping, setIsDropping] = useState(false)
+  useEffect(() => void (isDropping || run(async () => setStorage(await api.storage.read()))), [api, run, isDropping])
   if (storage === null) return <ProblemText problem={problem} />
   const { imports = 0, database = 0, total = storage.used } = storage
-  const change = (limit: number) => void run(async () => setStorage(await api.setStorage(limit)))
+  const change = (limit: number) => void run(async () => setStorage(await api.storage.setLimit(limit)))
   return (
     <section className="account-part" aria-labelledby={`${id}-title`}>
       <h3 id={`${id}-title`}>{t('Files on this device')}</h3>
@@ -34,6 +37,8 @@ export function StoragePart() {
         </select>
         <p className="hint">{t('After that, this device only fetches files that you open. Nothing is deleted.')}</p>
       </div>
+      <div><Button onClick={() => setIsDropping(true)}>{t('Make room')}</Button></div>
+      <DropDialog open={isDropping} onClose={() => setIsDropping(false)} />
       <ProblemText problem={problem} />
     </section>
   )

@@ -7,6 +7,7 @@ import { importRoutes } from './imports'
 import { type Send, send } from './request'
 import { encodeQuery, type Query, urlOf } from './routes'
 import { scheduledRoutes } from './scheduled'
+import { storageRoutes } from './storage'
 import { wakeRoutes } from './wake'
 import { sent } from './sent'
 import { fetchBackup, type Passphrases, sendBackup } from './backupFile'
@@ -41,6 +42,7 @@ export class Api {
   readonly calls = callRoutes(this.#send)
   readonly imports = importRoutes(this.#send, (route, options) => post(this.#transport, route, options))
   readonly scheduled = scheduledRoutes(this.#send)
+  readonly storage = storageRoutes(this.#send)
   readonly wake = wakeRoutes(this.#send)
   lock = () => this.#send('get', '/lock')
   lockNow = () => this.#send('post', '/lock', { body: {}, timeoutMs: SLOW_TIMEOUT_MS })
@@ -183,8 +185,6 @@ export class Api {
       body: { text, reply_to: replyTo, ...more },
     })
 
-  storage = () => this.#send('get', '/storage')
-  setStorage = (limit: number) => this.#send('patch', '/storage', { body: { limit } })
 
   /** Stores a file on the node, for a message that `send` sends. */
   upload = (file: Prepared, onProgress: OnProgress, signal: AbortSignal) => upload(this.#transport, file, onProgress, signal)

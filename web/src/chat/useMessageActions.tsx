@@ -1,5 +1,5 @@
 import { useCallback, useState } from 'react'
-import type { Message } from '../api/types'
+import type { DropFiles, Message } from '../api/types'
 import { PinItem } from '../board/PinItem'
 import { useSession } from '../state/context'
 import { StarItem } from '../stars/Star'
@@ -24,6 +24,7 @@ import type { AnchoredMessage } from './MessageState'
 import { QuickReactions } from './QuickReactions'
 import { SelectTextDialog } from './SelectTextDialog'
 
+const DropDialog = soon(async () => (await import('../files/DropDialog')).DropDialog)
 const ForwardDialog = soon(async () => (await import('./ForwardDialog')).ForwardDialog)
 const InfoDialog = soon(async () => (await import('./MessageInfo')).InfoDialog)
 const ReactionPicker = soon(async () => (await import('./ReactionPicker')).ReactionPicker)
@@ -52,6 +53,9 @@ interface ActionsOptions {
 /** An import is only deleted as a whole. */
 const isDeletable = (message: Message) => message.deleted !== true && message.imported === undefined
 
+/** The ids of a message's files that take space here. Those of an import stay with it. */
+const storedFiles = ({ files = [], imported }: Message) => files.filter(({ here, reduced }) => imported === undefined && (here || reduced?.here === true)).map(({ id }) => id)
+
 const copy = (messages: readonly Message[]) => void navigator.clipboard.writeText(messages.map((message) => message.text).join('\n'))
 
 /** Carries out everything that the user can do with messages, and renders the menus and dialogs for it. */
@@ -65,6 +69,7 @@ export function useMessageActions({ room, listed, names, me, rights, isMine, del
   const [reading, setReading] = useState<Message | null>(null)
   const [deleting, setDeleting] = useState<Message | null>(null)
   const [deletingHere, setDeletingHere] = useState<Message | null>(null)
+  const [dropping, setDropping] = useState<DropFiles | null>(null)
   const [forwarding, setForwarding] = useState<readonly Message[]>([])
   const [selected, setSelected] = useState<ReadonlySet<string> | null>(null)
 
@@ -110,6 +115,7 @@ export function useMessageActions({ room, listed, names, me, rights, isMine, del
   if (forwarding.some(gone)) setForwarding(forwarding.filter((message) => !gone(message)))
   const can = shown === null ? null : rights(shown.message)
   const readable = shown !== null && hasContent(shown.message)
+  const stored = shown === null ? [] : storedFiles(shown.message)
   const dialogs = (
     <>
       <AnchoredMenu open={menu !== null} anchor={shown?.anchor ?? null} back={shown?.back ?? null} onClose={() => setMenu(null)}>
@@ -128,6 +134,7 @@ export function useMessageActions({ room, listed, names, me, rights, isMine, del
             {can.edit && <MenuItem icon="pen" keys="E" onClick={() => onEdit(shown.message)}>{t('Edit')}</MenuItem>}
             {readable && <MenuItem icon="select" onClick={() => toggle(shown.message)}>{t('Select')}</MenuItem>}
             <MenuItem icon="info" onClick={() => setInfo(shown.message)}>{t('Info')}</MenuItem>
+            {stored.length > 0 && <MenuItem icon="file" onClick={() => setDropping({ chat: id, files: stored })}>{t('Make room')}</MenuItem>}
             {isDeletable(shown.message) && <><MenuLine /><MenuItem icon="trash" keys={can.remove ? undefined : 'Del'} danger onClick={() => setDeletingHere(shown.message)}>{t('Delete for me')}</MenuItem></>}
             {can.remove && <MenuItem icon="trash" keys="Del" danger onClick={() => setDeleting(shown.message)}>{t('Delete for everyone')}</MenuItem>}
           </>
@@ -138,6 +145,7 @@ export function useMessageActions({ room, listed, names, me, rights, isMine, del
       <DeleteDialog message={deleting} own={deleting !== null && isMine(deleting)} here={false} onClose={() => setDeleting(null)} />
       <DeleteDialog message={deletingHere} own={false} here onClose={() => setDeletingHere(null)} />
       <Once when={info !== null}><InfoDialog message={info} names={names} me={me} onClose={() => setInfo(null)} /></Once>
+      <Once when={dropping !== null}><DropDialog open={dropping !== null} choice={dropping} onClose={() => setDropping(null)} /></Once>
       <SelectTextDialog message={reading} onClose={() => setReading(null)} />
       <Once when={forwarding.length > 0}><ForwardDialog messages={forwarding} onClose={() => setForwarding([])} /></Once>
       {selected !== null && (

@@ -37,7 +37,7 @@ function FileTile({ chat, file, previewOnly = false, className = '', style, onOp
   const video = isVideo(file)
   const connection = useStore((state) => state.connection) // what failed without the node is tried again
   const awaited = isAwaited(file) // asking in vain would hold one of the browser's few connections
-  const wanted = !previewOnly && !video && !awaited && file.size <= SMALL
+  const wanted = !previewOnly && !video && !awaited && file.dropped !== true && file.size <= SMALL
   const button = useSeen(() => void (wanted && loaded.progress === null && loaded.load()), `${connection} ${awaited} ${file.here}`)
   const [broken, setBroken] = useState<readonly string[]>([])
   const preview = usePicture('preview', previewOf(file)) ?? undefined

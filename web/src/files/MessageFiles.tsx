@@ -107,6 +107,7 @@ export function MessageFiles({ chat, files, members, sentAt = '', said }: Messag
       {album.length > 0 && <Album chat={chat} files={album} said={said} />}
       <Waits chat={chat} files={album} />
       {files.filter((file) => !isInAlbum(file)).map((file) => <FileLine key={file.id} chat={chat} file={file} />)}
+      {files.some(({ dropped }) => dropped === true) && <p className="file-original">{t('Removed from this device to make room')}</p>}
       {!waiting && !isOut && <AtRisk files={files} members={members} sentAt={sentAt} />}
     </div>
   )

@@ -1,0 +1,11 @@
+/** The routes of this device's space for files. */
+import type { Send } from './request'
+import type { DropFiles } from './types'
+
+export function storageRoutes(send: Send) {
+  return {
+    read: () => send('get', '/storage'),
+    setLimit: (limit: number) => send('patch', '/storage', { body: { limit } }),
+    drop: (body: DropFiles) => send('post', '/storage/drop', { body }),
+  }
+}
