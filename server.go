@@ -13,6 +13,8 @@ type ServerView struct {
 	ServesApp bool   `json:"serves_app" doc:"It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat."`
 	InUse     bool   `json:"in_use" doc:"The chat's mailbox is there."`
 
+	Dropped bool `json:"dropped,omitempty" doc:"Its operator has dropped this chat, so it passes on nothing. Tell the user."`
+
 	TakesChats  bool `json:"takes_chats,omitempty" doc:"This chat's members may add it to further chats."`
 	SendsPushes bool `json:"sends_pushes,omitempty" doc:"Always true: while it is in use, it wakes the members who use a browser."`
 	ShowsCards  bool `json:"shows_cards,omitempty" doc:"Always true: its pushes name chat and author, and can have a preview. It can send a test."`

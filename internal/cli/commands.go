@@ -92,8 +92,8 @@ var nouns = []struct {
 	}, nil},
 	{limited(devicecmd.Device), []verb{is("list", devicecmd.List), is("pair", devicecmd.Pair), is("browsers", devicecmd.Browsers), is("push", devicecmd.Push)}, nil},
 	{noun("node", "Check, set up, lock or stop this node"), []verb{
-		is("doctor", nodecmd.Doctor), is("setup-link", nodecmd.SetupLink), is("home-chat", nodecmd.HomeChat), is("renew-certificate", nodecmd.RenewCertificate),
-		is("storage", nodecmd.Storage), is("make-room", filecmd.MakeRoom),
+		is("doctor", nodecmd.Doctor), is("setup-link", nodecmd.SetupLink), is("home-chat", nodecmd.HomeChat), is("drop-chat", nodecmd.DropChat),
+		is("renew-certificate", nodecmd.RenewCertificate), is("storage", nodecmd.Storage), is("make-room", filecmd.MakeRoom),
 		is("network", nodecmd.Network), is("power", nodecmd.Power), is("link-previews", nodecmd.LinkPreviews),
 		is("notifications", nodecmd.Notifications), {name: "autostart", make: autostartCommand},
 		is("lock", nodecmd.Lock), is("unlock", nodecmd.Unlock), is("passphrase", nodecmd.Passphrase),

@@ -42,6 +42,9 @@ func (n *Node) deleteProfileData(id demes.ChatID) {
 	if err := n.serverRequests.Forget(id); err != nil {
 		n.log.Warn("a deleted chat's request to a server is still stored", "chat", id.Short(), "err", err)
 	}
+	if err := n.serverChecker.Forget(id); err != nil {
+		n.log.Warn("a deleted chat's tickets are still stored", "chat", id.Short(), "err", err)
+	}
 	if err := n.mail.Forget(id); err != nil {
 		n.log.Warn("which files of a deleted chat were mailed is still stored", "chat", id.Short(), "err", err)
 	}
@@ -67,6 +70,9 @@ func (n *Node) LeaveChat(ctx context.Context, id demes.ChatID) error {
 // Join starts joining a chat, and returns an id for tracking the attempt. It uses the invite link if one is given.
 // Otherwise it asks the node at the given address for admission.
 func (n *Node) Join(ctx context.Context, link, address, name string) (string, error) {
+	if err := n.AdmitLink(link); err != nil {
+		return "", err
+	}
 	join, err := n.joins.Join(ctx, link, address, name)
 	if err != nil {
 		return "", err

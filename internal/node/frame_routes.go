@@ -40,6 +40,8 @@ var routes = map[string]route{
 	"Frame.line": {mailedAs: "LetterBody.have"},
 	"Frame.news": {mailedAs: "LetterBody.revocations"},
 
+	"Frame.recheck": {notMailed: "a device checks its server on each link"},
+
 	// The log.
 	"Frame.events":       {mailedAs: "LetterBody.events"},
 	"Frame.settled":      {mailedAs: "LetterBody.order"},
@@ -118,6 +120,7 @@ var routes = map[string]route{
 	"JoinAsk.own":         {notMailed: "its receiver has left the chat, and may share no other"},
 	"JoinAsk.serve":       {notMailed: "a server is always on, and reads no letters"},
 
+	"JoinAsk.holdings":     {notMailed: "it goes to a server, whose mailbox may be what is missing"},
 	"JoinAsk.account_file": {notMailed: "it goes to a server, which has to know the sending device"},
 }
 

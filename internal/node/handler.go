@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/move"
 	"github.com/demes-chat/demes/internal/node/rounds"
+	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/replicate"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -27,6 +28,7 @@ type handler struct {
 	deviceUpdates *devices.Syncer
 	accountSync   *accountsync.Syncer
 	mover         *move.Mover
+	serverChecker *servers.Checker
 	rounds        *rounds.Rounds
 	log           *slog.Logger
 }
@@ -38,7 +40,7 @@ func (n *Node) newHandler() handler {
 	}
 	return handler{
 		Table: n.links, joinServer: joins, calls: n.calls, drive: n.drive, deviceUpdates: n.deviceUpdates, accountSync: n.document.Syncer(),
-		mover: n.mover, rounds: n.rounds, log: n.log,
+		mover: n.mover, serverChecker: n.serverChecker, rounds: n.rounds, log: n.log,
 	}
 }
 
@@ -73,6 +75,10 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 	}
 	if news := f.GetNews(); news != nil {
 		h.deviceUpdates.HandleUpdate(from, news)
+		return
+	}
+	if f.GetRecheck() {
+		h.serverChecker.Recheck(from)
 		return
 	}
 	if sync := f.GetAccountSync(); sync != nil {

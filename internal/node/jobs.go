@@ -10,6 +10,7 @@ import (
 func (n *Node) startRounds() {
 	n.rounds.Start(rounds.Config{HandleMailed: n.handleMailed, OnOver: n.chats.WakeAll, Jobs: []func(context.Context){
 		n.serverRequests.Review,
+		n.checkServers,
 		n.mover.Review,
 		n.Founder.ResumeFoundings,
 		n.Founder.AdoptStrandedGuests,
@@ -20,6 +21,7 @@ func (n *Node) startRounds() {
 		n.document.Syncer().Sync,
 		n.storeAccountFile,
 		n.Service.SweepShelf,
+		n.Service.FinishDrops,
 		func(context.Context) { n.chats.PurgeDeleted() },
 	}})
 }
@@ -43,5 +45,11 @@ func (n *Node) sendOffers(ctx context.Context) {
 func (n *Node) storeAccountFile(ctx context.Context) {
 	if n.cfg.Server == nil && !n.revocations.Revokes(n.me) {
 		n.accountFile.Review(ctx)
+	}
+}
+
+func (n *Node) checkServers(ctx context.Context) {
+	if !n.keeper && !n.revocations.Revokes(n.me) {
+		n.serverChecker.Review(ctx)
 	}
 }

@@ -73,6 +73,9 @@ func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, addres
 	if ask := request.GetServe(); ask != nil {
 		return d.service.HandleServe(ctx, hold, from, ask)
 	}
+	if chats := request.GetHoldings(); len(chats) > 0 {
+		return d.service.HandleCheck(ctx, from, chats)
+	}
 	if ask := request.GetAccountFile(); ask != nil {
 		return d.service.HandleAccountFile(ctx, from, ask)
 	}

@@ -40,7 +40,8 @@ func newFeedReader(t *testing.T, title string) *feedReader {
 	r := &feedReader{t: t, store: journaltest.NewMemoryStore(), now: demes.Now{Mono: 1_000, Wall: 1_700_000_000_000}}
 	me := orPanic(profile.Open(r.store, "Ann", r.now))
 	r.cfg = view.Config{
-		Store: r.store, Me: me, Verified: orPanic(profile.OpenVerified(r.store)), Consent: orPanic(profile.OpenConsent(r.store, me.Account, nil)),
+		HasDropped: func(demes.ChatID, demes.DeviceID) bool { return false },
+		Store:      r.store, Me: me, Verified: orPanic(profile.OpenVerified(r.store)), Consent: orPanic(profile.OpenConsent(r.store, me.Account, nil)),
 		ServerRequest: func(demes.ChatID) *demes.ServerRequestView { return nil },
 		Hub:           live.NewHub(), Invited: func(demes.ChatID) []demes.PersonView { return r.invited },
 		MailSettings: func() demes.NetworkSettings { return demes.NetworkSettings{} },

@@ -93,7 +93,7 @@ func (n *Node) openOps() (err error) {
 func (n *Node) openAdmission() (err error) {
 	n.Service, err = servers.OpenService(servers.ServiceConfig{
 		Me: n.me, Store: n.store, Chats: n.chats, Network: n.transport, Web: n.cfg.Server, Joins: n.startedJoins.Load,
-		DeleteChat: n.DeleteChat, Now: n.now, Log: n.log,
+		DeleteChat: n.DeleteChat, Send: n.transport.Send, Now: n.now, Log: n.log,
 	})
 	if err != nil {
 		return fmt.Errorf("open the server's admissions: %w", err)
@@ -107,6 +107,10 @@ func (n *Node) openAdmission() (err error) {
 		Chats: n.chats, Network: n.transport, Mail: n.mail, ChatOps: n.ChatOps, Inviter: n.Inviter,
 	})
 	n.serverRequests = servers.OpenRequests(servers.Config{Values: n.store, Chats: memberChats, Now: n.now, Log: n.log})
+	n.serverChecker = servers.OpenChecker(servers.CheckerConfig{
+		Account: n.me.Account, Values: n.store, Chats: memberChats, Links: n.links, Now: n.now, Log: n.log,
+		OnShelf: func(keeper demes.DeviceID, stamps *wire.ShelfStamps) { n.accountFile.Compare(keeper, stamps) },
+	})
 	relays := admission.NewRelayChooser(admission.RelayChooserConfig{
 		Chats: n.chats, Directory: n.directory, Links: n.links, Mail: n.mail, Addresses: n.transport.advertised,
 	})
@@ -152,7 +156,7 @@ func (n *Node) openFeeds() (err error) {
 	n.feeds, err = view.Open(view.Config{
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
 		Invited: n.offers.Of, ServerRequest: n.serverRequests.View, IsKnown: n.directory.SharesAcceptedChat, IsMoving: n.mover.IsActive,
-		IsUp: n.links.IsUp, Path: n.transport.Path, IsUnreachable: n.transport.IsUnreachable,
+		HasDropped: n.serverChecker.HasDropped, IsUp: n.links.IsUp, Path: n.transport.Path, IsUnreachable: n.transport.IsUnreachable,
 		Offers:       func(id demes.ChatID) view.Offers { return view.Offers(n.offers.ProgressOf(id)) },
 		MailSettings: func() demes.NetworkSettings { return n.mail.FillSettings(demes.NetworkSettings{}) },
 		StayAwake:    n.cfg.StayAwake, WakeChats: n.chats.WakeAll, PersistsCodes: n.cfg.Gradual != nil, Now: n.now, Log: n.log,

@@ -41,7 +41,7 @@ func TestLookUpsOfAccountFilesAreRateLimited(t *testing.T) {
 }
 
 func TestAnAccountFileHasALimitAndOneOwner(t *testing.T) {
-	shelf, err := accountfile.OpenShelf(profile.Draft{})
+	shelf, err := accountfile.OpenShelf(profile.Draft{}, func() demes.Now { return demes.Now{} })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -136,6 +136,9 @@ func (s *Server) Offer() session.Server {
 	return session.Server{Origin: s.opts.Origin, ServesApp: s.opts.SiteDir != "", Health: s, Calls: s.calls.offer()}
 }
 
+// DeleteMail deletes a chat's notes.
+func (s *Server) DeleteMail(chat demes.ChatID) error { return s.relay.DeleteChat(chat.String()) }
+
 func (s *Server) hasRoom() bool {
 	free, err := blob.FreeSpace(s.dir)
 	return err != nil || free >= minFree // if it is unknown, the write decides

@@ -34,6 +34,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	f.addSuccessor(c, &v)
 	f.all.lastSeen.observe(f.cfg.Now(), c, &v)
 	f.addPaths(&v)
+	f.addDrops(&v)
 	v.Receipts = c.Receipts().Audience(c.Facts().Self()).Runs()
 	v.PendingReceipts = c.Receipts().PendingRuns()
 	var err error
@@ -52,6 +53,21 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	f.SetLast(v)
 	f.built(c)
 	return v
+}
+
+// addDrops marks the servers that have dropped the chat. One may still be linked for another chat.
+func (f *Feed) addDrops(v *demes.ChatView) {
+	for i, m := range v.Members {
+		if m.Server == nil {
+			continue
+		}
+		keeper, _ := demes.ParseDeviceID(m.Device) // the chat wrote it
+		if f.cfg.HasDropped(f.id, keeper) {
+			dropped := *m.Server
+			dropped.Dropped = true
+			v.Members[i].Server = &dropped
+		}
+	}
 }
 
 // SetLast caches v as the chat's latest UI state. It is also used to supply a UI state for a chat that failed to

@@ -43,6 +43,8 @@ type Config struct {
 	Invited func(demes.ChatID) []demes.PersonView
 	// ServerRequest returns the server that is being added to a chat, or nil.
 	ServerRequest func(demes.ChatID) *demes.ServerRequestView
+	// HasDropped reports whether a server has dropped a chat.
+	HasDropped func(id demes.ChatID, keeper demes.DeviceID) bool
 	// Offers returns how far the invitations of the people in Invited have got.
 	Offers func(demes.ChatID) Offers
 	// MailSettings returns the network settings about mailboxes.

@@ -234,6 +234,55 @@ func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{82, 0}
 }
 
+type Ticket_Standing int32
+
+const (
+	Ticket_BROUGHT Ticket_Standing = 0
+	Ticket_HOME    Ticket_Standing = 1
+	Ticket_DROPPED Ticket_Standing = 2
+)
+
+// Enum value maps for Ticket_Standing.
+var (
+	Ticket_Standing_name = map[int32]string{
+		0: "BROUGHT",
+		1: "HOME",
+		2: "DROPPED",
+	}
+	Ticket_Standing_value = map[string]int32{
+		"BROUGHT": 0,
+		"HOME":    1,
+		"DROPPED": 2,
+	}
+)
+
+func (x Ticket_Standing) Enum() *Ticket_Standing {
+	p := new(Ticket_Standing)
+	*p = x
+	return p
+}
+
+func (x Ticket_Standing) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Ticket_Standing) Descriptor() protoreflect.EnumDescriptor {
+	return file_demes_proto_enumTypes[4].Descriptor()
+}
+
+func (Ticket_Standing) Type() protoreflect.EnumType {
+	return &file_demes_proto_enumTypes[4]
+}
+
+func (x Ticket_Standing) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Ticket_Standing.Descriptor instead.
+func (Ticket_Standing) EnumDescriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{88, 0}
+}
+
 type CallPresence_Role int32
 
 const (
@@ -270,11 +319,11 @@ func (x CallPresence_Role) String() string {
 }
 
 func (CallPresence_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[4].Descriptor()
+	return file_demes_proto_enumTypes[5].Descriptor()
 }
 
 func (CallPresence_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[4]
+	return &file_demes_proto_enumTypes[5]
 }
 
 func (x CallPresence_Role) Number() protoreflect.EnumNumber {
@@ -283,7 +332,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89, 0}
+	return file_demes_proto_rawDescGZIP(), []int{92, 0}
 }
 
 type CallPresence_Picture int32
@@ -319,11 +368,11 @@ func (x CallPresence_Picture) String() string {
 }
 
 func (CallPresence_Picture) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[5].Descriptor()
+	return file_demes_proto_enumTypes[6].Descriptor()
 }
 
 func (CallPresence_Picture) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[5]
+	return &file_demes_proto_enumTypes[6]
 }
 
 func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
@@ -332,7 +381,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89, 1}
+	return file_demes_proto_rawDescGZIP(), []int{92, 1}
 }
 
 type CallPresence_Pairing int32
@@ -368,11 +417,11 @@ func (x CallPresence_Pairing) String() string {
 }
 
 func (CallPresence_Pairing) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[6].Descriptor()
+	return file_demes_proto_enumTypes[7].Descriptor()
 }
 
 func (CallPresence_Pairing) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[6]
+	return &file_demes_proto_enumTypes[7]
 }
 
 func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
@@ -381,7 +430,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89, 2}
+	return file_demes_proto_rawDescGZIP(), []int{92, 2}
 }
 
 type Cells_Column int32
@@ -429,11 +478,11 @@ func (x Cells_Column) String() string {
 }
 
 func (Cells_Column) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[7].Descriptor()
+	return file_demes_proto_enumTypes[8].Descriptor()
 }
 
 func (Cells_Column) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[7]
+	return &file_demes_proto_enumTypes[8]
 }
 
 func (x Cells_Column) Number() protoreflect.EnumNumber {
@@ -442,7 +491,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130, 0}
+	return file_demes_proto_rawDescGZIP(), []int{133, 0}
 }
 
 type Slip_Farewell int32
@@ -478,11 +527,11 @@ func (x Slip_Farewell) String() string {
 }
 
 func (Slip_Farewell) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[8].Descriptor()
+	return file_demes_proto_enumTypes[9].Descriptor()
 }
 
 func (Slip_Farewell) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[8]
+	return &file_demes_proto_enumTypes[9]
 }
 
 func (x Slip_Farewell) Number() protoreflect.EnumNumber {
@@ -491,7 +540,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149, 0}
+	return file_demes_proto_rawDescGZIP(), []int{152, 0}
 }
 
 type VoterState_Role int32
@@ -527,11 +576,11 @@ func (x VoterState_Role) String() string {
 }
 
 func (VoterState_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[9].Descriptor()
+	return file_demes_proto_enumTypes[10].Descriptor()
 }
 
 func (VoterState_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[9]
+	return &file_demes_proto_enumTypes[10]
 }
 
 func (x VoterState_Role) Number() protoreflect.EnumNumber {
@@ -540,7 +589,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154, 0}
+	return file_demes_proto_rawDescGZIP(), []int{157, 0}
 }
 
 type JoinAnswer_State int32
@@ -585,11 +634,11 @@ func (x JoinAnswer_State) String() string {
 }
 
 func (JoinAnswer_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[10].Descriptor()
+	return file_demes_proto_enumTypes[11].Descriptor()
 }
 
 func (JoinAnswer_State) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[10]
+	return &file_demes_proto_enumTypes[11]
 }
 
 func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
@@ -598,7 +647,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171, 0}
+	return file_demes_proto_rawDescGZIP(), []int{174, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -635,11 +684,11 @@ func (x Ways_NAT) String() string {
 }
 
 func (Ways_NAT) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[11].Descriptor()
+	return file_demes_proto_enumTypes[12].Descriptor()
 }
 
 func (Ways_NAT) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[11]
+	return &file_demes_proto_enumTypes[12]
 }
 
 func (x Ways_NAT) Number() protoreflect.EnumNumber {
@@ -648,7 +697,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175, 0}
+	return file_demes_proto_rawDescGZIP(), []int{178, 0}
 }
 
 type Sleep_Minder int32
@@ -684,11 +733,11 @@ func (x Sleep_Minder) String() string {
 }
 
 func (Sleep_Minder) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[12].Descriptor()
+	return file_demes_proto_enumTypes[13].Descriptor()
 }
 
 func (Sleep_Minder) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[12]
+	return &file_demes_proto_enumTypes[13]
 }
 
 func (x Sleep_Minder) Number() protoreflect.EnumNumber {
@@ -697,7 +746,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176, 0}
+	return file_demes_proto_rawDescGZIP(), []int{179, 0}
 }
 
 // Why there are no timings, or not all.
@@ -749,11 +798,11 @@ func (x JourneyAnswer_Lack) String() string {
 }
 
 func (JourneyAnswer_Lack) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[13].Descriptor()
+	return file_demes_proto_enumTypes[14].Descriptor()
 }
 
 func (JourneyAnswer_Lack) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[13]
+	return &file_demes_proto_enumTypes[14]
 }
 
 func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
@@ -762,7 +811,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187, 0}
+	return file_demes_proto_rawDescGZIP(), []int{190, 0}
 }
 
 type Event struct {
@@ -7195,7 +7244,8 @@ type Frame struct {
 	//	*Frame_Forwarded
 	//	*Frame_Hint
 	Kind          isFrame_Kind `protobuf_oneof:"kind"`
-	News          *AccountNews `protobuf:"bytes,27,opt,name=news,proto3" json:"news,omitempty"` // instead of a chat and a kind
+	News          *AccountNews `protobuf:"bytes,27,opt,name=news,proto3" json:"news,omitempty"`        // instead of a chat and a kind
+	Recheck       bool         `protobuf:"varint,28,opt,name=recheck,proto3" json:"recheck,omitempty"` // instead of a chat and a kind: the receiver should check this server again
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7618,6 +7668,13 @@ func (x *Frame) GetNews() *AccountNews {
 	return nil
 }
 
+func (x *Frame) GetRecheck() bool {
+	if x != nil {
+		return x.Recheck
+	}
+	return false
+}
+
 type isFrame_Kind interface {
 	isFrame_Kind()
 }
@@ -7875,9 +7932,10 @@ type ServerOffer struct {
 	Room              ServerOffer_Room       `protobuf:"varint,13,opt,name=room,proto3,enum=demes.v1.ServerOffer_Room" json:"room,omitempty"`                       // for this chat's files and notes
 	CertificateEndsMs int64                  `protobuf:"varint,14,opt,name=certificate_ends_ms,json=certificateEndsMs,proto3" json:"certificate_ends_ms,omitempty"` // only while its renewal is overdue
 	Calls             *CallRelay             `protobuf:"bytes,15,opt,name=calls,proto3" json:"calls,omitempty"`
-	ExcerptKeys       []*ExcerptKey          `protobuf:"bytes,21,rep,name=excerpt_keys,json=excerptKeys,proto3" json:"excerpt_keys,omitempty"` // of the other people's browsers
-	LastPush          *PushResult            `protobuf:"bytes,22,opt,name=last_push,json=lastPush,proto3" json:"last_push,omitempty"`          // to the receiver's subscription
-	Ringing           *EventRef              `protobuf:"bytes,23,opt,name=ringing,proto3" json:"ringing,omitempty"`                            // the receiver's call, once a push service has accepted its push
+	ExcerptKeys       []*ExcerptKey          `protobuf:"bytes,21,rep,name=excerpt_keys,json=excerptKeys,proto3" json:"excerpt_keys,omitempty"`    // of the other people's browsers
+	LastPush          *PushResult            `protobuf:"bytes,22,opt,name=last_push,json=lastPush,proto3" json:"last_push,omitempty"`             // to the receiver's subscription
+	Ringing           *EventRef              `protobuf:"bytes,23,opt,name=ringing,proto3" json:"ringing,omitempty"`                               // the receiver's call, once a push service has accepted its push
+	PushSettings      []byte                 `protobuf:"bytes,24,opt,name=push_settings,json=pushSettings,proto3" json:"push_settings,omitempty"` // SHA-256 of the settings in the receiver's last memo, if it has a subscription
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -7999,6 +8057,13 @@ func (x *ServerOffer) GetLastPush() *PushResult {
 func (x *ServerOffer) GetRinging() *EventRef {
 	if x != nil {
 		return x.Ringing
+	}
+	return nil
+}
+
+func (x *ServerOffer) GetPushSettings() []byte {
+	if x != nil {
+		return x.PushSettings
 	}
 	return nil
 }
@@ -8453,6 +8518,214 @@ func (x *ServeAsk) GetSetup() []byte {
 	return nil
 }
 
+// Holding is a chat in a check of what a server holds (spec/server.md#checking-a-server). It retires nothing: offers
+// cannot speak of a chat that the server lacks.
+type Holding struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Tag           string                 `protobuf:"bytes,2,opt,name=tag,proto3" json:"tag,omitempty"`         // in a request
+	Ticket        *Ticket                `protobuf:"bytes,3,opt,name=ticket,proto3" json:"ticket,omitempty"`   // a request has the last that the sender got. An answer has one once the chat is held or dropped
+	Account       []byte                 `protobuf:"bytes,4,opt,name=account,proto3" json:"account,omitempty"` // in a request: the sender's, which the server's join takes for its inviter
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Holding) Reset() {
+	*x = Holding{}
+	mi := &file_demes_proto_msgTypes[87]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Holding) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Holding) ProtoMessage() {}
+
+func (x *Holding) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[87]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Holding.ProtoReflect.Descriptor instead.
+func (*Holding) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{87}
+}
+
+func (x *Holding) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *Holding) GetTag() string {
+	if x != nil {
+		return x.Tag
+	}
+	return ""
+}
+
+func (x *Holding) GetTicket() *Ticket {
+	if x != nil {
+		return x.Ticket
+	}
+	return nil
+}
+
+func (x *Holding) GetAccount() []byte {
+	if x != nil {
+		return x.Account
+	}
+	return nil
+}
+
+// Ticket is a server's record of a chat. Members store it, and show it to a server that has forgotten.
+type Ticket struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Standing      Ticket_Standing        `protobuf:"varint,2,opt,name=standing,proto3,enum=demes.v1.Ticket_Standing" json:"standing,omitempty"`
+	DecidedMs     int64                  `protobuf:"varint,3,opt,name=decided_ms,json=decidedMs,proto3" json:"decided_ms,omitempty"` // the operator's last decision about the chat; 0: there was none
+	By            string                 `protobuf:"bytes,4,opt,name=by,proto3" json:"by,omitempty"`                                 // BROUGHT: by which account, in hex; empty for a former home chat
+	Tag           string                 `protobuf:"bytes,5,opt,name=tag,proto3" json:"tag,omitempty"`                               // BROUGHT: with which tag
+	Mac           []byte                 `protobuf:"bytes,6,opt,name=mac,proto3" json:"mac,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Ticket) Reset() {
+	*x = Ticket{}
+	mi := &file_demes_proto_msgTypes[88]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Ticket) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Ticket) ProtoMessage() {}
+
+func (x *Ticket) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[88]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Ticket.ProtoReflect.Descriptor instead.
+func (*Ticket) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{88}
+}
+
+func (x *Ticket) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *Ticket) GetStanding() Ticket_Standing {
+	if x != nil {
+		return x.Standing
+	}
+	return Ticket_BROUGHT
+}
+
+func (x *Ticket) GetDecidedMs() int64 {
+	if x != nil {
+		return x.DecidedMs
+	}
+	return 0
+}
+
+func (x *Ticket) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *Ticket) GetTag() string {
+	if x != nil {
+		return x.Tag
+	}
+	return ""
+}
+
+func (x *Ticket) GetMac() []byte {
+	if x != nil {
+		return x.Mac
+	}
+	return nil
+}
+
+// ShelfStamps date an account's file or tombstone by the server's clock. They go back only when the server is restored.
+type ShelfStamps struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	StoredMs      int64                  `protobuf:"varint,1,opt,name=stored_ms,json=storedMs,proto3" json:"stored_ms,omitempty"`
+	ChosenMs      int64                  `protobuf:"varint,2,opt,name=chosen_ms,json=chosenMs,proto3" json:"chosen_ms,omitempty"` // the last withdrawal, or request with agrees
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ShelfStamps) Reset() {
+	*x = ShelfStamps{}
+	mi := &file_demes_proto_msgTypes[89]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ShelfStamps) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ShelfStamps) ProtoMessage() {}
+
+func (x *ShelfStamps) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[89]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ShelfStamps.ProtoReflect.Descriptor instead.
+func (*ShelfStamps) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{89}
+}
+
+func (x *ShelfStamps) GetStoredMs() int64 {
+	if x != nil {
+		return x.StoredMs
+	}
+	return 0
+}
+
+func (x *ShelfStamps) GetChosenMs() int64 {
+	if x != nil {
+		return x.ChosenMs
+	}
+	return 0
+}
+
 // AccountFileAsk stores the account file of the sender's person at a server (spec/server.md#account-files).
 type AccountFileAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8466,7 +8739,7 @@ type AccountFileAsk struct {
 
 func (x *AccountFileAsk) Reset() {
 	*x = AccountFileAsk{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8478,7 +8751,7 @@ func (x *AccountFileAsk) String() string {
 func (*AccountFileAsk) ProtoMessage() {}
 
 func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8491,7 +8764,7 @@ func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountFileAsk.ProtoReflect.Descriptor instead.
 func (*AccountFileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *AccountFileAsk) GetSealed() []byte {
@@ -8535,7 +8808,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8547,7 +8820,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8560,7 +8833,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -8619,7 +8892,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8631,7 +8904,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8644,7 +8917,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8786,7 +9059,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8798,7 +9071,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8811,7 +9084,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8856,7 +9129,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8868,7 +9141,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8881,7 +9154,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8940,7 +9213,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8952,7 +9225,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8965,7 +9238,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -9063,7 +9336,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9075,7 +9348,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9088,7 +9361,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -9117,7 +9390,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9129,7 +9402,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9142,7 +9415,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -9177,7 +9450,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9189,7 +9462,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9202,7 +9475,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -9237,7 +9510,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9249,7 +9522,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9262,7 +9535,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -9290,7 +9563,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9302,7 +9575,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9315,7 +9588,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -9346,7 +9619,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9358,7 +9631,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9371,7 +9644,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -9417,7 +9690,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9429,7 +9702,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9442,7 +9715,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -9499,7 +9772,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9511,7 +9784,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9524,7 +9797,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -9558,7 +9831,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9570,7 +9843,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9583,7 +9856,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9596,7 +9869,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9608,7 +9881,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9621,7 +9894,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9641,7 +9914,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9653,7 +9926,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9666,7 +9939,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9694,7 +9967,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9706,7 +9979,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9719,7 +9992,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9747,7 +10020,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9759,7 +10032,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9772,7 +10045,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9802,7 +10075,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9814,7 +10087,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9827,7 +10100,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9871,7 +10144,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9883,7 +10156,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9896,7 +10169,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9946,7 +10219,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9958,7 +10231,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9971,7 +10244,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -10007,7 +10280,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10019,7 +10292,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10032,7 +10305,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -10058,7 +10331,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10070,7 +10343,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10083,7 +10356,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -10105,7 +10378,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10117,7 +10390,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10130,7 +10403,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -10160,7 +10433,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10172,7 +10445,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10185,7 +10458,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -10229,7 +10502,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10241,7 +10514,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10254,7 +10527,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -10295,7 +10568,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10307,7 +10580,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10320,7 +10593,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -10348,7 +10621,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10360,7 +10633,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10373,7 +10646,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -10451,7 +10724,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10463,7 +10736,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10476,7 +10749,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Origin) GetState() *State {
@@ -10512,7 +10785,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10524,7 +10797,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10537,7 +10810,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10645,7 +10918,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10657,7 +10930,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10670,7 +10943,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10771,7 +11044,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10783,7 +11056,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10796,7 +11069,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10844,7 +11117,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10856,7 +11129,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10869,7 +11142,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10891,7 +11164,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10903,7 +11176,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10916,7 +11189,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10950,7 +11223,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10962,7 +11235,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10975,7 +11248,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10996,7 +11269,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11008,7 +11281,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11021,7 +11294,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -11056,7 +11329,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11068,7 +11341,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11081,7 +11354,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -11110,7 +11383,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11122,7 +11395,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11135,7 +11408,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -11170,7 +11443,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11182,7 +11455,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11195,7 +11468,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -11220,7 +11493,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11232,7 +11505,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11245,7 +11518,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -11313,7 +11586,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11325,7 +11598,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11338,7 +11611,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -11404,7 +11677,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11416,7 +11689,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11429,7 +11702,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -11472,7 +11745,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11484,7 +11757,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11497,7 +11770,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -11534,7 +11807,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11546,7 +11819,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11559,7 +11832,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11601,7 +11874,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11613,7 +11886,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11626,7 +11899,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11657,7 +11930,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11669,7 +11942,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11682,7 +11955,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11731,7 +12004,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11743,7 +12016,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11756,7 +12029,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11784,7 +12057,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11796,7 +12069,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11809,7 +12082,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11846,7 +12119,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11858,7 +12131,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11871,7 +12144,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11956,7 +12229,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11968,7 +12241,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11981,7 +12254,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -12014,7 +12287,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12026,7 +12299,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12039,7 +12312,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -12054,7 +12327,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12066,7 +12339,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12079,7 +12352,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -12116,7 +12389,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12128,7 +12401,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12141,7 +12414,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -12187,7 +12460,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12199,7 +12472,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12212,7 +12485,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -12226,7 +12499,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12238,7 +12511,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12251,7 +12524,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -12279,7 +12552,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12291,7 +12564,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12304,7 +12577,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -12331,7 +12604,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12343,7 +12616,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12356,7 +12629,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -12383,7 +12656,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12395,7 +12668,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12408,7 +12681,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -12479,7 +12752,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12491,7 +12764,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12504,7 +12777,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12566,7 +12839,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12578,7 +12851,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12591,7 +12864,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12815,7 +13088,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12827,7 +13100,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12840,7 +13113,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12877,7 +13150,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12889,7 +13162,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12902,7 +13175,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -13033,7 +13306,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13045,7 +13318,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13058,7 +13331,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -13102,7 +13375,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13114,7 +13387,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13127,7 +13400,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -13172,7 +13445,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13184,7 +13457,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13197,7 +13470,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -13249,7 +13522,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13261,7 +13534,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13274,7 +13547,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -13326,7 +13599,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13338,7 +13611,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13351,7 +13624,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -13442,7 +13715,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13454,7 +13727,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13467,7 +13740,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -13497,7 +13770,7 @@ type Prekeys struct {
 
 func (x *Prekeys) Reset() {
 	*x = Prekeys{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13509,7 +13782,7 @@ func (x *Prekeys) String() string {
 func (*Prekeys) ProtoMessage() {}
 
 func (x *Prekeys) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13522,7 +13795,7 @@ func (x *Prekeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prekeys.ProtoReflect.Descriptor instead.
 func (*Prekeys) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Prekeys) GetVersion() []byte {
@@ -13558,7 +13831,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13570,7 +13843,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13583,7 +13856,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *AccountSync) GetParts() []*AccountSync_Part {
@@ -13617,7 +13890,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13629,7 +13902,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13642,7 +13915,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13714,7 +13987,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13726,7 +13999,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13739,7 +14012,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13784,7 +14057,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13796,7 +14069,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13809,7 +14082,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13858,7 +14131,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13870,7 +14143,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13883,7 +14156,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13913,7 +14186,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13925,7 +14198,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13938,7 +14211,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13982,7 +14255,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13994,7 +14267,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14007,7 +14280,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -14061,7 +14334,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14073,7 +14346,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14086,7 +14359,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -14145,7 +14418,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14157,7 +14430,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14170,7 +14443,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -14231,13 +14504,14 @@ type JoinAsk struct {
 	BeganMs       int64                  `protobuf:"varint,11,opt,name=began_ms,json=beganMs,proto3" json:"began_ms,omitempty"`            // when the user began the join, by the joiner's clock; 0: just now
 	Serve         *ServeAsk              `protobuf:"bytes,12,opt,name=serve,proto3" json:"serve,omitempty"`                                // instead of a request
 	AccountFile   *AccountFileAsk        `protobuf:"bytes,20,opt,name=account_file,json=accountFile,proto3" json:"account_file,omitempty"` // instead of a request
+	Holdings      []*Holding             `protobuf:"bytes,21,rep,name=holdings,proto3" json:"holdings,omitempty"`                          // instead of a request: the chats that the sender expects at this server
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14249,7 +14523,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14262,7 +14536,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -14349,6 +14623,13 @@ func (x *JoinAsk) GetAccountFile() *AccountFileAsk {
 	return nil
 }
 
+func (x *JoinAsk) GetHoldings() []*Holding {
+	if x != nil {
+		return x.Holdings
+	}
+	return nil
+}
+
 // Advert is what a device says of its side of a chat, to a member who may be on another (spec/log.md#adverts).
 type Advert struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
@@ -14373,7 +14654,7 @@ type Advert struct {
 
 func (x *Advert) Reset() {
 	*x = Advert{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14385,7 +14666,7 @@ func (x *Advert) String() string {
 func (*Advert) ProtoMessage() {}
 
 func (x *Advert) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14398,7 +14679,7 @@ func (x *Advert) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Advert.ProtoReflect.Descriptor instead.
 func (*Advert) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Advert) GetChat() []byte {
@@ -14511,7 +14792,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14523,7 +14804,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14536,7 +14817,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14574,7 +14855,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14586,7 +14867,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14599,7 +14880,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14657,7 +14938,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14669,7 +14950,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14682,7 +14963,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14727,17 +15008,19 @@ type JoinAnswer struct {
 	NeedsOwn  bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
 	Server    *ServerOffer  `protobuf:"bytes,16,opt,name=server,proto3" json:"server,omitempty"`                        // in answer to a ServeAsk, without a pass
 	// WAITING: who has to come online.
-	Awaited       []string `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"`                            // the names of members who are offline
-	Needed        uint32   `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`                             // how many of them have to come online
-	Departure     []*Event `protobuf:"bytes,19,rep,name=departure,proto3" json:"departure,omitempty"`                        // of a device that is out, to a member that still lists it (spec/log.md#adverts)
-	AccountFile   []byte   `protobuf:"bytes,25,opt,name=account_file,json=accountFile,proto3" json:"account_file,omitempty"` // WAITING to an AccountFileAsk: the file that the sender has not seen
+	Awaited       []string     `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"`                            // the names of members who are offline
+	Needed        uint32       `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`                             // how many of them have to come online
+	Departure     []*Event     `protobuf:"bytes,19,rep,name=departure,proto3" json:"departure,omitempty"`                        // of a device that is out, to a member that still lists it (spec/log.md#adverts)
+	AccountFile   []byte       `protobuf:"bytes,25,opt,name=account_file,json=accountFile,proto3" json:"account_file,omitempty"` // WAITING to an AccountFileAsk: the file that the sender has not seen
+	Holdings      []*Holding   `protobuf:"bytes,26,rep,name=holdings,proto3" json:"holdings,omitempty"`                          // the answer to holdings
+	Shelf         *ShelfStamps `protobuf:"bytes,27,opt,name=shelf,proto3" json:"shelf,omitempty"`                                // with holdings, for a member; and WELCOME to an AccountFileAsk
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14749,7 +15032,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14762,7 +15045,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14905,6 +15188,20 @@ func (x *JoinAnswer) GetAccountFile() []byte {
 	return nil
 }
 
+func (x *JoinAnswer) GetHoldings() []*Holding {
+	if x != nil {
+		return x.Holdings
+	}
+	return nil
+}
+
+func (x *JoinAnswer) GetShelf() *ShelfStamps {
+	if x != nil {
+		return x.Shelf
+	}
+	return nil
+}
+
 // DeviceAdded makes the receiver a device of the sender's account.
 type DeviceAdded struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -14916,7 +15213,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14928,7 +15225,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14941,7 +15238,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14975,7 +15272,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14987,7 +15284,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15000,7 +15297,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -15084,7 +15381,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15096,7 +15393,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15109,7 +15406,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -15200,7 +15497,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15212,7 +15509,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15225,7 +15522,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -15307,7 +15604,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15319,7 +15616,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15332,7 +15629,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15446,7 +15743,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15458,7 +15755,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15471,7 +15768,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15562,7 +15859,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15574,7 +15871,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15587,7 +15884,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15614,7 +15911,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15626,7 +15923,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15639,7 +15936,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15666,7 +15963,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15678,7 +15975,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15691,7 +15988,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15714,7 +16011,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15726,7 +16023,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15739,7 +16036,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15782,7 +16079,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15794,7 +16091,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15807,7 +16104,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15843,7 +16140,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15855,7 +16152,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15868,7 +16165,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15904,7 +16201,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15916,7 +16213,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15929,7 +16226,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15968,7 +16265,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15980,7 +16277,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15993,7 +16290,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -16057,7 +16354,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16069,7 +16366,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16082,7 +16379,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -16112,7 +16409,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16124,7 +16421,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16137,7 +16434,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -16186,7 +16483,7 @@ type JourneyTiming struct {
 
 func (x *JourneyTiming) Reset() {
 	*x = JourneyTiming{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16198,7 +16495,7 @@ func (x *JourneyTiming) String() string {
 func (*JourneyTiming) ProtoMessage() {}
 
 func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16211,7 +16508,7 @@ func (x *JourneyTiming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyTiming.ProtoReflect.Descriptor instead.
 func (*JourneyTiming) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *JourneyTiming) GetWhat() uint32 {
@@ -16246,7 +16543,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16258,7 +16555,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16271,7 +16568,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -16299,7 +16596,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16311,7 +16608,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16324,7 +16621,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -16345,7 +16642,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16357,7 +16654,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16370,7 +16667,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{191}
+	return file_demes_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -16405,7 +16702,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16417,7 +16714,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16430,7 +16727,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{192}
+	return file_demes_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16464,7 +16761,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16476,7 +16773,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16489,7 +16786,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{193}
+	return file_demes_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16573,7 +16870,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16585,7 +16882,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16598,7 +16895,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{194}
+	return file_demes_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16678,7 +16975,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16690,7 +16987,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[195]
+	mi := &file_demes_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16703,7 +17000,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{195}
+	return file_demes_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16751,7 +17048,7 @@ type ImportOffer_Import struct {
 
 func (x *ImportOffer_Import) Reset() {
 	*x = ImportOffer_Import{}
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16763,7 +17060,7 @@ func (x *ImportOffer_Import) String() string {
 func (*ImportOffer_Import) ProtoMessage() {}
 
 func (x *ImportOffer_Import) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[196]
+	mi := &file_demes_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16807,7 +17104,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16819,7 +17116,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[197]
+	mi := &file_demes_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16891,7 +17188,7 @@ type MoveAnswer_Chat struct {
 
 func (x *MoveAnswer_Chat) Reset() {
 	*x = MoveAnswer_Chat{}
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16903,7 +17200,7 @@ func (x *MoveAnswer_Chat) String() string {
 func (*MoveAnswer_Chat) ProtoMessage() {}
 
 func (x *MoveAnswer_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[198]
+	mi := &file_demes_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16971,7 +17268,7 @@ type MoveManifest_Value struct {
 
 func (x *MoveManifest_Value) Reset() {
 	*x = MoveManifest_Value{}
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16983,7 +17280,7 @@ func (x *MoveManifest_Value) String() string {
 func (*MoveManifest_Value) ProtoMessage() {}
 
 func (x *MoveManifest_Value) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[199]
+	mi := &file_demes_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17024,7 +17321,7 @@ type Mentions_Name struct {
 
 func (x *Mentions_Name) Reset() {
 	*x = Mentions_Name{}
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17036,7 +17333,7 @@ func (x *Mentions_Name) String() string {
 func (*Mentions_Name) ProtoMessage() {}
 
 func (x *Mentions_Name) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[200]
+	mi := &file_demes_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17083,7 +17380,7 @@ type Excerpts_Reader struct {
 
 func (x *Excerpts_Reader) Reset() {
 	*x = Excerpts_Reader{}
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17095,7 +17392,7 @@ func (x *Excerpts_Reader) String() string {
 func (*Excerpts_Reader) ProtoMessage() {}
 
 func (x *Excerpts_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[201]
+	mi := &file_demes_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17138,7 +17435,7 @@ type PushMemo_Mention struct {
 
 func (x *PushMemo_Mention) Reset() {
 	*x = PushMemo_Mention{}
-	mi := &file_demes_proto_msgTypes[202]
+	mi := &file_demes_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17150,7 +17447,7 @@ func (x *PushMemo_Mention) String() string {
 func (*PushMemo_Mention) ProtoMessage() {}
 
 func (x *PushMemo_Mention) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[202]
+	mi := &file_demes_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17206,7 +17503,7 @@ type PushMemo_Mute struct {
 
 func (x *PushMemo_Mute) Reset() {
 	*x = PushMemo_Mute{}
-	mi := &file_demes_proto_msgTypes[203]
+	mi := &file_demes_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17218,7 +17515,7 @@ func (x *PushMemo_Mute) String() string {
 func (*PushMemo_Mute) ProtoMessage() {}
 
 func (x *PushMemo_Mute) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[203]
+	mi := &file_demes_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17266,7 +17563,7 @@ type AccountSync_Part struct {
 
 func (x *AccountSync_Part) Reset() {
 	*x = AccountSync_Part{}
-	mi := &file_demes_proto_msgTypes[204]
+	mi := &file_demes_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17278,7 +17575,7 @@ func (x *AccountSync_Part) String() string {
 func (*AccountSync_Part) ProtoMessage() {}
 
 func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[204]
+	mi := &file_demes_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17291,7 +17588,7 @@ func (x *AccountSync_Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync_Part.ProtoReflect.Descriptor instead.
 func (*AccountSync_Part) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157, 0}
+	return file_demes_proto_rawDescGZIP(), []int{160, 0}
 }
 
 func (x *AccountSync_Part) GetName() string {
@@ -17883,7 +18180,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\xf5\x0f\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\x8f\x10\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -17930,8 +18227,9 @@ const file_demes_proto_rawDesc = "" +
 	"\aforward\x18Z \x01(\v2\x11.demes.v1.ForwardH\x00R\aforward\x123\n" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
-	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kindJ\x04\b<\x10=J\x04\bV\x10WJ\x04\bW\x10XR\bpreparedR\rprepared_join\"\xc6\x04\n" +
+	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04news\x12\x18\n" +
+	"\arecheck\x18\x1c \x01(\bR\arecheckB\x06\n" +
+	"\x04kindJ\x04\b<\x10=J\x04\bV\x10WJ\x04\bW\x10XR\bpreparedR\rprepared_join\"\xeb\x04\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
@@ -17948,7 +18246,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x05calls\x18\x0f \x01(\v2\x13.demes.v1.CallRelayR\x05calls\x127\n" +
 	"\fexcerpt_keys\x18\x15 \x03(\v2\x14.demes.v1.ExcerptKeyR\vexcerptKeys\x121\n" +
 	"\tlast_push\x18\x16 \x01(\v2\x14.demes.v1.PushResultR\blastPush\x12,\n" +
-	"\aringing\x18\x17 \x01(\v2\x12.demes.v1.EventRefR\aringing\"%\n" +
+	"\aringing\x18\x17 \x01(\v2\x12.demes.v1.EventRefR\aringing\x12#\n" +
+	"\rpush_settings\x18\x18 \x01(\fR\fpushSettings\"%\n" +
 	"\x04Room\x12\n" +
 	"\n" +
 	"\x06ENOUGH\x10\x00\x12\a\n" +
@@ -18015,7 +18314,27 @@ const file_demes_proto_rawDesc = "" +
 	"\ronly_mentions\x18\x03 \x01(\bR\fonlyMentions\"D\n" +
 	"\bServeAsk\x12\"\n" +
 	"\x04link\x18\x01 \x01(\v2\x0e.demes.v1.LinkR\x04link\x12\x14\n" +
-	"\x05setup\x18\x02 \x01(\fR\x05setup\"v\n" +
+	"\x05setup\x18\x02 \x01(\fR\x05setup\"s\n" +
+	"\aHolding\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x10\n" +
+	"\x03tag\x18\x02 \x01(\tR\x03tag\x12(\n" +
+	"\x06ticket\x18\x03 \x01(\v2\x10.demes.v1.TicketR\x06ticket\x12\x18\n" +
+	"\aaccount\x18\x04 \x01(\fR\aaccount\"\xd6\x01\n" +
+	"\x06Ticket\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x125\n" +
+	"\bstanding\x18\x02 \x01(\x0e2\x19.demes.v1.Ticket.StandingR\bstanding\x12\x1d\n" +
+	"\n" +
+	"decided_ms\x18\x03 \x01(\x03R\tdecidedMs\x12\x0e\n" +
+	"\x02by\x18\x04 \x01(\tR\x02by\x12\x10\n" +
+	"\x03tag\x18\x05 \x01(\tR\x03tag\x12\x10\n" +
+	"\x03mac\x18\x06 \x01(\fR\x03mac\".\n" +
+	"\bStanding\x12\v\n" +
+	"\aBROUGHT\x10\x00\x12\b\n" +
+	"\x04HOME\x10\x01\x12\v\n" +
+	"\aDROPPED\x10\x02\"G\n" +
+	"\vShelfStamps\x12\x1b\n" +
+	"\tstored_ms\x18\x01 \x01(\x03R\bstoredMs\x12\x1b\n" +
+	"\tchosen_ms\x18\x02 \x01(\x03R\bchosenMs\"v\n" +
 	"\x0eAccountFileAsk\x12\x16\n" +
 	"\x06sealed\x18\x01 \x01(\fR\x06sealed\x12\x18\n" +
 	"\alocator\x18\x02 \x01(\fR\alocator\x12\x1a\n" +
@@ -18508,7 +18827,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
 	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x18\n" +
-	"\awatched\x18\x06 \x01(\bR\awatched\"\x88\x04\n" +
+	"\awatched\x18\x06 \x01(\bR\awatched\"\xb7\x04\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -18523,7 +18842,8 @@ const file_demes_proto_rawDesc = "" +
 	" \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x12\x19\n" +
 	"\bbegan_ms\x18\v \x01(\x03R\abeganMs\x12(\n" +
 	"\x05serve\x18\f \x01(\v2\x12.demes.v1.ServeAskR\x05serve\x12;\n" +
-	"\faccount_file\x18\x14 \x01(\v2\x18.demes.v1.AccountFileAskR\vaccountFileJ\x04\b\b\x10\t\"\x8b\x03\n" +
+	"\faccount_file\x18\x14 \x01(\v2\x18.demes.v1.AccountFileAskR\vaccountFile\x12-\n" +
+	"\bholdings\x18\x15 \x03(\v2\x11.demes.v1.HoldingR\bholdingsJ\x04\b\b\x10\t\"\x8b\x03\n" +
 	"\x06Advert\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05proof\x18\x02 \x01(\fR\x05proof\x12\"\n" +
@@ -18555,7 +18875,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12!\n" +
-	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\x8a\x06\n" +
+	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xe6\x06\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -18579,7 +18899,9 @@ const file_demes_proto_rawDesc = "" +
 	"\aawaited\x18\x11 \x03(\tR\aawaited\x12\x16\n" +
 	"\x06needed\x18\x12 \x01(\rR\x06needed\x12-\n" +
 	"\tdeparture\x18\x13 \x03(\v2\x0f.demes.v1.EventR\tdeparture\x12!\n" +
-	"\faccount_file\x18\x19 \x01(\fR\vaccountFile\"[\n" +
+	"\faccount_file\x18\x19 \x01(\fR\vaccountFile\x12-\n" +
+	"\bholdings\x18\x1a \x03(\v2\x11.demes.v1.HoldingR\bholdings\x12+\n" +
+	"\x05shelf\x18\x1b \x01(\v2\x15.demes.v1.ShelfStampsR\x05shelf\"[\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
@@ -18780,530 +19102,539 @@ func file_demes_proto_rawDescGZIP() []byte {
 	return file_demes_proto_rawDescData
 }
 
-var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 205)
+var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 208)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
 	(ServerOffer_Room)(0),      // 2: demes.v1.ServerOffer.Room
 	(PushResult_Outcome)(0),    // 3: demes.v1.PushResult.Outcome
-	(CallPresence_Role)(0),     // 4: demes.v1.CallPresence.Role
-	(CallPresence_Picture)(0),  // 5: demes.v1.CallPresence.Picture
-	(CallPresence_Pairing)(0),  // 6: demes.v1.CallPresence.Pairing
-	(Cells_Column)(0),          // 7: demes.v1.Cells.Column
-	(Slip_Farewell)(0),         // 8: demes.v1.Slip.Farewell
-	(VoterState_Role)(0),       // 9: demes.v1.VoterState.Role
-	(JoinAnswer_State)(0),      // 10: demes.v1.JoinAnswer.State
-	(Ways_NAT)(0),              // 11: demes.v1.Ways.NAT
-	(Sleep_Minder)(0),          // 12: demes.v1.Sleep.Minder
-	(JourneyAnswer_Lack)(0),    // 13: demes.v1.JourneyAnswer.Lack
-	(*Event)(nil),              // 14: demes.v1.Event
-	(*EventBody)(nil),          // 15: demes.v1.EventBody
-	(*Mark)(nil),               // 16: demes.v1.Mark
-	(*Head)(nil),               // 17: demes.v1.Head
-	(*DeviceCert)(nil),         // 18: demes.v1.DeviceCert
-	(*Revocation)(nil),         // 19: demes.v1.Revocation
-	(*AccountNews)(nil),        // 20: demes.v1.AccountNews
-	(*ImportOffer)(nil),        // 21: demes.v1.ImportOffer
-	(*MoveAsk)(nil),            // 22: demes.v1.MoveAsk
-	(*MoveWait)(nil),           // 23: demes.v1.MoveWait
-	(*MoveAnswer)(nil),         // 24: demes.v1.MoveAnswer
-	(*MoveFetch)(nil),          // 25: demes.v1.MoveFetch
-	(*MoveManifest)(nil),       // 26: demes.v1.MoveManifest
-	(*DeviceName)(nil),         // 27: demes.v1.DeviceName
-	(*Record)(nil),             // 28: demes.v1.Record
-	(*RecordBody)(nil),         // 29: demes.v1.RecordBody
-	(*HostRecord)(nil),         // 30: demes.v1.HostRecord
-	(*PlanRecord)(nil),         // 31: demes.v1.PlanRecord
-	(*RulesRecord)(nil),        // 32: demes.v1.RulesRecord
-	(*Rank)(nil),               // 33: demes.v1.Rank
-	(*Found)(nil),              // 34: demes.v1.Found
-	(*Start)(nil),              // 35: demes.v1.Start
-	(*Commit)(nil),             // 36: demes.v1.Commit
-	(*Change)(nil),             // 37: demes.v1.Change
-	(*Leave)(nil),              // 38: demes.v1.Leave
-	(*KeeperChange)(nil),       // 39: demes.v1.KeeperChange
-	(*KeeperAddresses)(nil),    // 40: demes.v1.KeeperAddresses
-	(*Invite)(nil),             // 41: demes.v1.Invite
-	(*Approval)(nil),           // 42: demes.v1.Approval
-	(*HistoryChoice)(nil),      // 43: demes.v1.HistoryChoice
-	(*Revoke)(nil),             // 44: demes.v1.Revoke
-	(*Exclusions)(nil),         // 45: demes.v1.Exclusions
-	(*Removal)(nil),            // 46: demes.v1.Removal
-	(*RemovalProof)(nil),       // 47: demes.v1.RemovalProof
-	(*RemovalBody)(nil),        // 48: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),    // 49: demes.v1.CancelledInvite
-	(*Profile)(nil),            // 50: demes.v1.Profile
-	(*Role)(nil),               // 51: demes.v1.Role
-	(*Settings)(nil),           // 52: demes.v1.Settings
-	(*Credential)(nil),         // 53: demes.v1.Credential
-	(*Voucher)(nil),            // 54: demes.v1.Voucher
-	(*JoinRequest)(nil),        // 55: demes.v1.JoinRequest
-	(*JoinBody)(nil),           // 56: demes.v1.JoinBody
-	(*Message)(nil),            // 57: demes.v1.Message
-	(*Restricted)(nil),         // 58: demes.v1.Restricted
-	(*MessageContent)(nil),     // 59: demes.v1.MessageContent
-	(*Mentions)(nil),           // 60: demes.v1.Mentions
-	(*LinkPreview)(nil),        // 61: demes.v1.LinkPreview
-	(*Activity)(nil),           // 62: demes.v1.Activity
-	(*Call)(nil),               // 63: demes.v1.Call
-	(*CallStep)(nil),           // 64: demes.v1.CallStep
-	(*App)(nil),                // 65: demes.v1.App
-	(*Poll)(nil),               // 66: demes.v1.Poll
-	(*Action)(nil),             // 67: demes.v1.Action
-	(*AppUpdate)(nil),          // 68: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 69: demes.v1.AppPart
-	(*AppNotice)(nil),          // 70: demes.v1.AppNotice
-	(*Choice)(nil),             // 71: demes.v1.Choice
-	(*File)(nil),               // 72: demes.v1.File
-	(*Amend)(nil),              // 73: demes.v1.Amend
-	(*BoardChange)(nil),        // 74: demes.v1.BoardChange
-	(*Anew)(nil),               // 75: demes.v1.Anew
-	(*Portrait)(nil),           // 76: demes.v1.Portrait
-	(*EventRef)(nil),           // 77: demes.v1.EventRef
-	(*Entry)(nil),              // 78: demes.v1.Entry
-	(*Continuation)(nil),       // 79: demes.v1.Continuation
-	(*Stand)(nil),              // 80: demes.v1.Stand
-	(*StandBody)(nil),          // 81: demes.v1.StandBody
-	(*Lines)(nil),              // 82: demes.v1.Lines
-	(*State)(nil),              // 83: demes.v1.State
-	(*Instant)(nil),            // 84: demes.v1.Instant
-	(*MemberState)(nil),        // 85: demes.v1.MemberState
-	(*KeeperState)(nil),        // 86: demes.v1.KeeperState
-	(*GoneState)(nil),          // 87: demes.v1.GoneState
-	(*InviteState)(nil),        // 88: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 89: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 90: demes.v1.HistoryEnd
-	(*Base)(nil),               // 91: demes.v1.Base
-	(*EarlierEvent)(nil),       // 92: demes.v1.EarlierEvent
-	(*Retitled)(nil),           // 93: demes.v1.Retitled
-	(*Frame)(nil),              // 94: demes.v1.Frame
-	(*ServerOffer)(nil),        // 95: demes.v1.ServerOffer
-	(*PushResult)(nil),         // 96: demes.v1.PushResult
-	(*ExcerptKey)(nil),         // 97: demes.v1.ExcerptKey
-	(*Excerpts)(nil),           // 98: demes.v1.Excerpts
-	(*PushMemo)(nil),           // 99: demes.v1.PushMemo
-	(*ServeAsk)(nil),           // 100: demes.v1.ServeAsk
-	(*AccountFileAsk)(nil),     // 101: demes.v1.AccountFileAsk
-	(*SetupLink)(nil),          // 102: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 103: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 104: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 105: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 106: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 107: demes.v1.CallFeedback
-	(*DeletionsAsk)(nil),       // 108: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 109: demes.v1.Deletions
-	(*Deletion)(nil),           // 110: demes.v1.Deletion
-	(*Knock)(nil),              // 111: demes.v1.Knock
-	(*SignedHead)(nil),         // 112: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 113: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 114: demes.v1.ProofLetter
-	(*ContinueAsk)(nil),        // 115: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 116: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 117: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 118: demes.v1.Rejoin
-	(*Judge)(nil),              // 119: demes.v1.Judge
-	(*RevealAsk)(nil),          // 120: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 121: demes.v1.Revealed
-	(*Content)(nil),            // 122: demes.v1.Content
-	(*Raft)(nil),               // 123: demes.v1.Raft
-	(*Events)(nil),             // 124: demes.v1.Events
-	(*Appended)(nil),           // 125: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 126: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 127: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 128: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 129: demes.v1.Settled
-	(*Origin)(nil),             // 130: demes.v1.Origin
-	(*SettledEntry)(nil),       // 131: demes.v1.SettledEntry
-	(*Have)(nil),               // 132: demes.v1.Have
-	(*Power)(nil),              // 133: demes.v1.Power
-	(*PowerHeard)(nil),         // 134: demes.v1.PowerHeard
-	(*Version)(nil),            // 135: demes.v1.Version
-	(*Versions)(nil),           // 136: demes.v1.Versions
-	(*VersionKnown)(nil),       // 137: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 138: demes.v1.Fetch
-	(*Suspicion)(nil),          // 139: demes.v1.Suspicion
-	(*Latency)(nil),            // 140: demes.v1.Latency
-	(*Report)(nil),             // 141: demes.v1.Report
-	(*Status)(nil),             // 142: demes.v1.Status
-	(*StatusDelta)(nil),        // 143: demes.v1.StatusDelta
-	(*Cells)(nil),              // 144: demes.v1.Cells
-	(*Forward)(nil),            // 145: demes.v1.Forward
-	(*Forwarded)(nil),          // 146: demes.v1.Forwarded
-	(*Held)(nil),               // 147: demes.v1.Held
-	(*KnownMarks)(nil),         // 148: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 149: demes.v1.Delivered
-	(*Marks)(nil),              // 150: demes.v1.Marks
-	(*Positions)(nil),          // 151: demes.v1.Positions
-	(*Goodbye)(nil),            // 152: demes.v1.Goodbye
-	(*Handover)(nil),           // 153: demes.v1.Handover
-	(*HandoverBody)(nil),       // 154: demes.v1.HandoverBody
-	(*Typing)(nil),             // 155: demes.v1.Typing
-	(*Hint)(nil),               // 156: demes.v1.Hint
-	(*Realtime)(nil),           // 157: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 158: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 159: demes.v1.Mailbox
-	(*Letter)(nil),             // 160: demes.v1.Letter
-	(*LetterBody)(nil),         // 161: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 162: demes.v1.Acceptance
-	(*Slip)(nil),               // 163: demes.v1.Slip
-	(*Expulsion)(nil),          // 164: demes.v1.Expulsion
-	(*Subscription)(nil),       // 165: demes.v1.Subscription
-	(*Side)(nil),               // 166: demes.v1.Side
-	(*CouncilLetter)(nil),      // 167: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 168: demes.v1.VoterState
-	(*Dispatch)(nil),           // 169: demes.v1.Dispatch
-	(*Prekeys)(nil),            // 170: demes.v1.Prekeys
-	(*AccountSync)(nil),        // 171: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 172: demes.v1.FileLetter
-	(*FilePart)(nil),           // 173: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 174: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 175: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 176: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 177: demes.v1.Enclosed
-	(*Beat)(nil),               // 178: demes.v1.Beat
-	(*Hosting)(nil),            // 179: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 180: demes.v1.JoinAsk
-	(*Advert)(nil),             // 181: demes.v1.Advert
-	(*Admission)(nil),          // 182: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 183: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 184: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 185: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 186: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 187: demes.v1.AddedChat
-	(*Contact)(nil),            // 188: demes.v1.Contact
-	(*Ways)(nil),               // 189: demes.v1.Ways
-	(*Sleep)(nil),              // 190: demes.v1.Sleep
-	(*FileAsk)(nil),            // 191: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 192: demes.v1.ListChanges
-	(*ListRow)(nil),            // 193: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 194: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 195: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 196: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 197: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 198: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 199: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 200: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 201: demes.v1.JourneyAnswer
-	(*JourneyTiming)(nil),      // 202: demes.v1.JourneyTiming
-	(*JourneyPermit)(nil),      // 203: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 204: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 205: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 206: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 207: demes.v1.FileKnown
-	(*Link)(nil),               // 208: demes.v1.Link
-	(*DeviceLink)(nil),         // 209: demes.v1.DeviceLink
-	(*ImportOffer_Import)(nil), // 210: demes.v1.ImportOffer.Import
-	(*MoveAsk_Chat)(nil),       // 211: demes.v1.MoveAsk.Chat
-	(*MoveAnswer_Chat)(nil),    // 212: demes.v1.MoveAnswer.Chat
-	(*MoveManifest_Value)(nil), // 213: demes.v1.MoveManifest.Value
-	(*Mentions_Name)(nil),      // 214: demes.v1.Mentions.Name
-	(*Excerpts_Reader)(nil),    // 215: demes.v1.Excerpts.Reader
-	(*PushMemo_Mention)(nil),   // 216: demes.v1.PushMemo.Mention
-	(*PushMemo_Mute)(nil),      // 217: demes.v1.PushMemo.Mute
-	(*AccountSync_Part)(nil),   // 218: demes.v1.AccountSync.Part
+	(Ticket_Standing)(0),       // 4: demes.v1.Ticket.Standing
+	(CallPresence_Role)(0),     // 5: demes.v1.CallPresence.Role
+	(CallPresence_Picture)(0),  // 6: demes.v1.CallPresence.Picture
+	(CallPresence_Pairing)(0),  // 7: demes.v1.CallPresence.Pairing
+	(Cells_Column)(0),          // 8: demes.v1.Cells.Column
+	(Slip_Farewell)(0),         // 9: demes.v1.Slip.Farewell
+	(VoterState_Role)(0),       // 10: demes.v1.VoterState.Role
+	(JoinAnswer_State)(0),      // 11: demes.v1.JoinAnswer.State
+	(Ways_NAT)(0),              // 12: demes.v1.Ways.NAT
+	(Sleep_Minder)(0),          // 13: demes.v1.Sleep.Minder
+	(JourneyAnswer_Lack)(0),    // 14: demes.v1.JourneyAnswer.Lack
+	(*Event)(nil),              // 15: demes.v1.Event
+	(*EventBody)(nil),          // 16: demes.v1.EventBody
+	(*Mark)(nil),               // 17: demes.v1.Mark
+	(*Head)(nil),               // 18: demes.v1.Head
+	(*DeviceCert)(nil),         // 19: demes.v1.DeviceCert
+	(*Revocation)(nil),         // 20: demes.v1.Revocation
+	(*AccountNews)(nil),        // 21: demes.v1.AccountNews
+	(*ImportOffer)(nil),        // 22: demes.v1.ImportOffer
+	(*MoveAsk)(nil),            // 23: demes.v1.MoveAsk
+	(*MoveWait)(nil),           // 24: demes.v1.MoveWait
+	(*MoveAnswer)(nil),         // 25: demes.v1.MoveAnswer
+	(*MoveFetch)(nil),          // 26: demes.v1.MoveFetch
+	(*MoveManifest)(nil),       // 27: demes.v1.MoveManifest
+	(*DeviceName)(nil),         // 28: demes.v1.DeviceName
+	(*Record)(nil),             // 29: demes.v1.Record
+	(*RecordBody)(nil),         // 30: demes.v1.RecordBody
+	(*HostRecord)(nil),         // 31: demes.v1.HostRecord
+	(*PlanRecord)(nil),         // 32: demes.v1.PlanRecord
+	(*RulesRecord)(nil),        // 33: demes.v1.RulesRecord
+	(*Rank)(nil),               // 34: demes.v1.Rank
+	(*Found)(nil),              // 35: demes.v1.Found
+	(*Start)(nil),              // 36: demes.v1.Start
+	(*Commit)(nil),             // 37: demes.v1.Commit
+	(*Change)(nil),             // 38: demes.v1.Change
+	(*Leave)(nil),              // 39: demes.v1.Leave
+	(*KeeperChange)(nil),       // 40: demes.v1.KeeperChange
+	(*KeeperAddresses)(nil),    // 41: demes.v1.KeeperAddresses
+	(*Invite)(nil),             // 42: demes.v1.Invite
+	(*Approval)(nil),           // 43: demes.v1.Approval
+	(*HistoryChoice)(nil),      // 44: demes.v1.HistoryChoice
+	(*Revoke)(nil),             // 45: demes.v1.Revoke
+	(*Exclusions)(nil),         // 46: demes.v1.Exclusions
+	(*Removal)(nil),            // 47: demes.v1.Removal
+	(*RemovalProof)(nil),       // 48: demes.v1.RemovalProof
+	(*RemovalBody)(nil),        // 49: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),    // 50: demes.v1.CancelledInvite
+	(*Profile)(nil),            // 51: demes.v1.Profile
+	(*Role)(nil),               // 52: demes.v1.Role
+	(*Settings)(nil),           // 53: demes.v1.Settings
+	(*Credential)(nil),         // 54: demes.v1.Credential
+	(*Voucher)(nil),            // 55: demes.v1.Voucher
+	(*JoinRequest)(nil),        // 56: demes.v1.JoinRequest
+	(*JoinBody)(nil),           // 57: demes.v1.JoinBody
+	(*Message)(nil),            // 58: demes.v1.Message
+	(*Restricted)(nil),         // 59: demes.v1.Restricted
+	(*MessageContent)(nil),     // 60: demes.v1.MessageContent
+	(*Mentions)(nil),           // 61: demes.v1.Mentions
+	(*LinkPreview)(nil),        // 62: demes.v1.LinkPreview
+	(*Activity)(nil),           // 63: demes.v1.Activity
+	(*Call)(nil),               // 64: demes.v1.Call
+	(*CallStep)(nil),           // 65: demes.v1.CallStep
+	(*App)(nil),                // 66: demes.v1.App
+	(*Poll)(nil),               // 67: demes.v1.Poll
+	(*Action)(nil),             // 68: demes.v1.Action
+	(*AppUpdate)(nil),          // 69: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 70: demes.v1.AppPart
+	(*AppNotice)(nil),          // 71: demes.v1.AppNotice
+	(*Choice)(nil),             // 72: demes.v1.Choice
+	(*File)(nil),               // 73: demes.v1.File
+	(*Amend)(nil),              // 74: demes.v1.Amend
+	(*BoardChange)(nil),        // 75: demes.v1.BoardChange
+	(*Anew)(nil),               // 76: demes.v1.Anew
+	(*Portrait)(nil),           // 77: demes.v1.Portrait
+	(*EventRef)(nil),           // 78: demes.v1.EventRef
+	(*Entry)(nil),              // 79: demes.v1.Entry
+	(*Continuation)(nil),       // 80: demes.v1.Continuation
+	(*Stand)(nil),              // 81: demes.v1.Stand
+	(*StandBody)(nil),          // 82: demes.v1.StandBody
+	(*Lines)(nil),              // 83: demes.v1.Lines
+	(*State)(nil),              // 84: demes.v1.State
+	(*Instant)(nil),            // 85: demes.v1.Instant
+	(*MemberState)(nil),        // 86: demes.v1.MemberState
+	(*KeeperState)(nil),        // 87: demes.v1.KeeperState
+	(*GoneState)(nil),          // 88: demes.v1.GoneState
+	(*InviteState)(nil),        // 89: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 90: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 91: demes.v1.HistoryEnd
+	(*Base)(nil),               // 92: demes.v1.Base
+	(*EarlierEvent)(nil),       // 93: demes.v1.EarlierEvent
+	(*Retitled)(nil),           // 94: demes.v1.Retitled
+	(*Frame)(nil),              // 95: demes.v1.Frame
+	(*ServerOffer)(nil),        // 96: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 97: demes.v1.PushResult
+	(*ExcerptKey)(nil),         // 98: demes.v1.ExcerptKey
+	(*Excerpts)(nil),           // 99: demes.v1.Excerpts
+	(*PushMemo)(nil),           // 100: demes.v1.PushMemo
+	(*ServeAsk)(nil),           // 101: demes.v1.ServeAsk
+	(*Holding)(nil),            // 102: demes.v1.Holding
+	(*Ticket)(nil),             // 103: demes.v1.Ticket
+	(*ShelfStamps)(nil),        // 104: demes.v1.ShelfStamps
+	(*AccountFileAsk)(nil),     // 105: demes.v1.AccountFileAsk
+	(*SetupLink)(nil),          // 106: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 107: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 108: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 109: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 110: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 111: demes.v1.CallFeedback
+	(*DeletionsAsk)(nil),       // 112: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 113: demes.v1.Deletions
+	(*Deletion)(nil),           // 114: demes.v1.Deletion
+	(*Knock)(nil),              // 115: demes.v1.Knock
+	(*SignedHead)(nil),         // 116: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 117: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 118: demes.v1.ProofLetter
+	(*ContinueAsk)(nil),        // 119: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 120: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 121: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 122: demes.v1.Rejoin
+	(*Judge)(nil),              // 123: demes.v1.Judge
+	(*RevealAsk)(nil),          // 124: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 125: demes.v1.Revealed
+	(*Content)(nil),            // 126: demes.v1.Content
+	(*Raft)(nil),               // 127: demes.v1.Raft
+	(*Events)(nil),             // 128: demes.v1.Events
+	(*Appended)(nil),           // 129: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 130: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 131: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 132: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 133: demes.v1.Settled
+	(*Origin)(nil),             // 134: demes.v1.Origin
+	(*SettledEntry)(nil),       // 135: demes.v1.SettledEntry
+	(*Have)(nil),               // 136: demes.v1.Have
+	(*Power)(nil),              // 137: demes.v1.Power
+	(*PowerHeard)(nil),         // 138: demes.v1.PowerHeard
+	(*Version)(nil),            // 139: demes.v1.Version
+	(*Versions)(nil),           // 140: demes.v1.Versions
+	(*VersionKnown)(nil),       // 141: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 142: demes.v1.Fetch
+	(*Suspicion)(nil),          // 143: demes.v1.Suspicion
+	(*Latency)(nil),            // 144: demes.v1.Latency
+	(*Report)(nil),             // 145: demes.v1.Report
+	(*Status)(nil),             // 146: demes.v1.Status
+	(*StatusDelta)(nil),        // 147: demes.v1.StatusDelta
+	(*Cells)(nil),              // 148: demes.v1.Cells
+	(*Forward)(nil),            // 149: demes.v1.Forward
+	(*Forwarded)(nil),          // 150: demes.v1.Forwarded
+	(*Held)(nil),               // 151: demes.v1.Held
+	(*KnownMarks)(nil),         // 152: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 153: demes.v1.Delivered
+	(*Marks)(nil),              // 154: demes.v1.Marks
+	(*Positions)(nil),          // 155: demes.v1.Positions
+	(*Goodbye)(nil),            // 156: demes.v1.Goodbye
+	(*Handover)(nil),           // 157: demes.v1.Handover
+	(*HandoverBody)(nil),       // 158: demes.v1.HandoverBody
+	(*Typing)(nil),             // 159: demes.v1.Typing
+	(*Hint)(nil),               // 160: demes.v1.Hint
+	(*Realtime)(nil),           // 161: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 162: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 163: demes.v1.Mailbox
+	(*Letter)(nil),             // 164: demes.v1.Letter
+	(*LetterBody)(nil),         // 165: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 166: demes.v1.Acceptance
+	(*Slip)(nil),               // 167: demes.v1.Slip
+	(*Expulsion)(nil),          // 168: demes.v1.Expulsion
+	(*Subscription)(nil),       // 169: demes.v1.Subscription
+	(*Side)(nil),               // 170: demes.v1.Side
+	(*CouncilLetter)(nil),      // 171: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 172: demes.v1.VoterState
+	(*Dispatch)(nil),           // 173: demes.v1.Dispatch
+	(*Prekeys)(nil),            // 174: demes.v1.Prekeys
+	(*AccountSync)(nil),        // 175: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 176: demes.v1.FileLetter
+	(*FilePart)(nil),           // 177: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 178: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 179: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 180: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 181: demes.v1.Enclosed
+	(*Beat)(nil),               // 182: demes.v1.Beat
+	(*Hosting)(nil),            // 183: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 184: demes.v1.JoinAsk
+	(*Advert)(nil),             // 185: demes.v1.Advert
+	(*Admission)(nil),          // 186: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 187: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 188: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 189: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 190: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 191: demes.v1.AddedChat
+	(*Contact)(nil),            // 192: demes.v1.Contact
+	(*Ways)(nil),               // 193: demes.v1.Ways
+	(*Sleep)(nil),              // 194: demes.v1.Sleep
+	(*FileAsk)(nil),            // 195: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 196: demes.v1.ListChanges
+	(*ListRow)(nil),            // 197: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 198: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 199: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 200: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 201: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 202: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 203: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 204: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 205: demes.v1.JourneyAnswer
+	(*JourneyTiming)(nil),      // 206: demes.v1.JourneyTiming
+	(*JourneyPermit)(nil),      // 207: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 208: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 209: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 210: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 211: demes.v1.FileKnown
+	(*Link)(nil),               // 212: demes.v1.Link
+	(*DeviceLink)(nil),         // 213: demes.v1.DeviceLink
+	(*ImportOffer_Import)(nil), // 214: demes.v1.ImportOffer.Import
+	(*MoveAsk_Chat)(nil),       // 215: demes.v1.MoveAsk.Chat
+	(*MoveAnswer_Chat)(nil),    // 216: demes.v1.MoveAnswer.Chat
+	(*MoveManifest_Value)(nil), // 217: demes.v1.MoveManifest.Value
+	(*Mentions_Name)(nil),      // 218: demes.v1.Mentions.Name
+	(*Excerpts_Reader)(nil),    // 219: demes.v1.Excerpts.Reader
+	(*PushMemo_Mention)(nil),   // 220: demes.v1.PushMemo.Mention
+	(*PushMemo_Mute)(nil),      // 221: demes.v1.PushMemo.Mute
+	(*AccountSync_Part)(nil),   // 222: demes.v1.AccountSync.Part
 }
 var file_demes_proto_depIdxs = []int32{
-	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
-	17,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
-	18,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
-	18,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
-	19,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
-	18,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
-	27,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
-	22,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
-	24,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
-	21,  // 9: demes.v1.AccountNews.import_offer:type_name -> demes.v1.ImportOffer
-	210, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
-	211, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
-	212, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
-	77,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
-	213, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
-	206, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
-	148, // 16: demes.v1.MoveManifest.marks:type_name -> demes.v1.KnownMarks
-	18,  // 17: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	30,  // 18: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	31,  // 19: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	32,  // 20: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	17,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
+	18,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
+	19,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
+	19,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
+	20,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
+	19,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
+	28,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	23,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
+	25,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
+	22,  // 9: demes.v1.AccountNews.import_offer:type_name -> demes.v1.ImportOffer
+	214, // 10: demes.v1.ImportOffer.imports:type_name -> demes.v1.ImportOffer.Import
+	215, // 11: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	216, // 12: demes.v1.MoveAnswer.progress:type_name -> demes.v1.MoveAnswer.Chat
+	78,  // 13: demes.v1.MoveManifest.deleted:type_name -> demes.v1.EventRef
+	217, // 14: demes.v1.MoveManifest.values:type_name -> demes.v1.MoveManifest.Value
+	210, // 15: demes.v1.MoveManifest.holders:type_name -> demes.v1.FilesKnown
+	152, // 16: demes.v1.MoveManifest.marks:type_name -> demes.v1.KnownMarks
+	19,  // 17: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	31,  // 18: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	32,  // 19: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	33,  // 20: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
 	0,   // 21: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
-	33,  // 22: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	18,  // 23: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	37,  // 24: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	47,  // 25: demes.v1.Commit.removal_proofs:type_name -> demes.v1.RemovalProof
-	55,  // 26: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	55,  // 27: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	40,  // 28: demes.v1.KeeperChange.new_addresses:type_name -> demes.v1.KeeperAddresses
-	46,  // 29: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	49,  // 30: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	47,  // 31: demes.v1.Removal.proof:type_name -> demes.v1.RemovalProof
-	18,  // 32: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	18,  // 33: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	77,  // 34: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	73,  // 35: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	72,  // 36: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	62,  // 37: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	72,  // 38: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	61,  // 39: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	60,  // 40: demes.v1.MessageContent.mentions:type_name -> demes.v1.Mentions
-	214, // 41: demes.v1.Mentions.names:type_name -> demes.v1.Mentions.Name
-	66,  // 42: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	65,  // 43: demes.v1.Activity.app:type_name -> demes.v1.App
-	63,  // 44: demes.v1.Activity.call:type_name -> demes.v1.Call
+	34,  // 22: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	19,  // 23: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	38,  // 24: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	48,  // 25: demes.v1.Commit.removal_proofs:type_name -> demes.v1.RemovalProof
+	56,  // 26: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	56,  // 27: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	41,  // 28: demes.v1.KeeperChange.new_addresses:type_name -> demes.v1.KeeperAddresses
+	47,  // 29: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	50,  // 30: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	48,  // 31: demes.v1.Removal.proof:type_name -> demes.v1.RemovalProof
+	19,  // 32: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	19,  // 33: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	78,  // 34: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	74,  // 35: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	73,  // 36: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	63,  // 37: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	73,  // 38: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	62,  // 39: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	61,  // 40: demes.v1.MessageContent.mentions:type_name -> demes.v1.Mentions
+	218, // 41: demes.v1.Mentions.names:type_name -> demes.v1.Mentions.Name
+	67,  // 42: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	66,  // 43: demes.v1.Activity.app:type_name -> demes.v1.App
+	64,  // 44: demes.v1.Activity.call:type_name -> demes.v1.Call
 	1,   // 45: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	18,  // 46: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	71,  // 47: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	68,  // 48: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	69,  // 49: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	64,  // 50: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	70,  // 51: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	68,  // 52: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	77,  // 53: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	67,  // 54: demes.v1.Amend.action:type_name -> demes.v1.Action
-	74,  // 55: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	60,  // 56: demes.v1.Amend.mentions:type_name -> demes.v1.Mentions
-	76,  // 57: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	159, // 58: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	75,  // 59: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
-	18,  // 60: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	14,  // 61: demes.v1.Entry.event:type_name -> demes.v1.Event
-	28,  // 62: demes.v1.Entry.record:type_name -> demes.v1.Record
-	17,  // 63: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	34,  // 64: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	80,  // 65: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	85,  // 66: demes.v1.State.members:type_name -> demes.v1.MemberState
-	87,  // 67: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	88,  // 68: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	33,  // 69: demes.v1.State.plan:type_name -> demes.v1.Rank
-	52,  // 70: demes.v1.State.settings:type_name -> demes.v1.Settings
-	84,  // 71: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	86,  // 72: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	43,  // 73: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
-	18,  // 74: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	84,  // 75: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	18,  // 76: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	42,  // 77: demes.v1.InviteState.decisions:type_name -> demes.v1.Approval
-	18,  // 78: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	17,  // 79: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	83,  // 80: demes.v1.Base.state:type_name -> demes.v1.State
-	82,  // 81: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	14,  // 82: demes.v1.Base.found:type_name -> demes.v1.Event
-	93,  // 83: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	182, // 84: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	46,  // 85: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	93,  // 86: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	159, // 87: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	14,  // 88: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
-	14,  // 89: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	123, // 90: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	124, // 91: demes.v1.Frame.events:type_name -> demes.v1.Events
-	129, // 92: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	132, // 93: demes.v1.Frame.have:type_name -> demes.v1.Have
-	138, // 94: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	139, // 95: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	82,  // 96: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	115, // 97: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	140, // 98: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	142, // 99: demes.v1.Frame.status:type_name -> demes.v1.Status
-	152, // 100: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	153, // 101: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	158, // 102: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	155, // 103: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	150, // 104: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	125, // 105: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	116, // 106: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	117, // 107: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	118, // 108: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	119, // 109: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	120, // 110: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	121, // 111: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	112, // 112: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	111, // 113: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	108, // 114: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	109, // 115: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	157, // 116: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	133, // 117: demes.v1.Frame.power:type_name -> demes.v1.Power
-	134, // 118: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	103, // 119: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	159, // 120: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	208, // 121: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	189, // 122: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	171, // 123: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	187, // 124: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
-	95,  // 125: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	170, // 126: demes.v1.Frame.prekeys:type_name -> demes.v1.Prekeys
-	145, // 127: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	146, // 128: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	156, // 129: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 130: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	19,  // 46: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	72,  // 47: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	69,  // 48: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	70,  // 49: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	65,  // 50: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	71,  // 51: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	69,  // 52: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	78,  // 53: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	68,  // 54: demes.v1.Amend.action:type_name -> demes.v1.Action
+	75,  // 55: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	61,  // 56: demes.v1.Amend.mentions:type_name -> demes.v1.Mentions
+	77,  // 57: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	163, // 58: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	76,  // 59: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	19,  // 60: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	15,  // 61: demes.v1.Entry.event:type_name -> demes.v1.Event
+	29,  // 62: demes.v1.Entry.record:type_name -> demes.v1.Record
+	18,  // 63: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	35,  // 64: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	81,  // 65: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	86,  // 66: demes.v1.State.members:type_name -> demes.v1.MemberState
+	88,  // 67: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	89,  // 68: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	34,  // 69: demes.v1.State.plan:type_name -> demes.v1.Rank
+	53,  // 70: demes.v1.State.settings:type_name -> demes.v1.Settings
+	85,  // 71: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	87,  // 72: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	44,  // 73: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
+	19,  // 74: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	85,  // 75: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	19,  // 76: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	43,  // 77: demes.v1.InviteState.decisions:type_name -> demes.v1.Approval
+	19,  // 78: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	18,  // 79: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	84,  // 80: demes.v1.Base.state:type_name -> demes.v1.State
+	83,  // 81: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	15,  // 82: demes.v1.Base.found:type_name -> demes.v1.Event
+	94,  // 83: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	186, // 84: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	47,  // 85: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	94,  // 86: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	163, // 87: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	15,  // 88: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
+	15,  // 89: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	127, // 90: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	128, // 91: demes.v1.Frame.events:type_name -> demes.v1.Events
+	133, // 92: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	136, // 93: demes.v1.Frame.have:type_name -> demes.v1.Have
+	142, // 94: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	143, // 95: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	83,  // 96: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	119, // 97: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	144, // 98: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	146, // 99: demes.v1.Frame.status:type_name -> demes.v1.Status
+	156, // 100: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	157, // 101: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	162, // 102: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	159, // 103: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	154, // 104: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	129, // 105: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	120, // 106: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	121, // 107: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	122, // 108: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	123, // 109: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	124, // 110: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	125, // 111: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	116, // 112: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	115, // 113: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	112, // 114: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	113, // 115: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	161, // 116: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	137, // 117: demes.v1.Frame.power:type_name -> demes.v1.Power
+	138, // 118: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	107, // 119: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	163, // 120: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	212, // 121: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	193, // 122: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	175, // 123: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	191, // 124: demes.v1.Frame.vacancy:type_name -> demes.v1.AddedChat
+	96,  // 125: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	174, // 126: demes.v1.Frame.prekeys:type_name -> demes.v1.Prekeys
+	149, // 127: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	150, // 128: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	160, // 129: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	21,  // 130: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
 	2,   // 131: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	105, // 132: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	97,  // 133: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
-	96,  // 134: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	77,  // 135: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	109, // 132: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	98,  // 133: demes.v1.ServerOffer.excerpt_keys:type_name -> demes.v1.ExcerptKey
+	97,  // 134: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	78,  // 135: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
 	3,   // 136: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	215, // 137: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
-	16,  // 138: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
-	97,  // 139: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
-	98,  // 140: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
-	16,  // 141: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
-	217, // 142: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
-	77,  // 143: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
-	216, // 144: demes.v1.PushMemo.mentions:type_name -> demes.v1.PushMemo.Mention
-	208, // 145: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	188, // 146: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 147: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	77,  // 148: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 149: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 150: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	104, // 151: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 152: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 153: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	110, // 154: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 155: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	180, // 156: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	112, // 157: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 158: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	112, // 159: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 160: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 161: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	77,  // 162: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	122, // 163: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	47,  // 164: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
-	153, // 165: demes.v1.Raft.handover:type_name -> demes.v1.Handover
-	14,  // 166: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 167: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	126, // 168: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	151, // 169: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	127, // 170: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	151, // 171: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	127, // 172: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	131, // 173: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 174: demes.v1.Settled.head:type_name -> demes.v1.Head
-	112, // 175: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	130, // 176: demes.v1.Settled.origin:type_name -> demes.v1.Origin
-	83,  // 177: demes.v1.Origin.state:type_name -> demes.v1.State
-	14,  // 178: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	28,  // 179: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 180: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 181: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 182: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 183: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	135, // 184: demes.v1.Have.version:type_name -> demes.v1.Version
-	47,  // 185: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
-	133, // 186: demes.v1.Have.power:type_name -> demes.v1.Power
-	137, // 187: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	135, // 188: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	141, // 189: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	147, // 190: demes.v1.Status.held:type_name -> demes.v1.Held
-	141, // 191: demes.v1.Status.reports:type_name -> demes.v1.Report
-	112, // 192: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	143, // 193: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	144, // 194: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 195: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	151, // 196: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	147, // 197: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	149, // 198: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	151, // 199: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 200: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 201: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	151, // 202: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	151, // 203: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 204: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	77,  // 205: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	77,  // 206: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	132, // 207: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 208: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	129, // 209: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	174, // 210: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	176, // 211: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	180, // 212: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	167, // 213: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	166, // 214: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	94,  // 215: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	151, // 216: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 217: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	162, // 218: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	163, // 219: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	114, // 220: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	127, // 221: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 222: demes.v1.Slip.head:type_name -> demes.v1.Head
-	176, // 223: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	159, // 224: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	164, // 225: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 226: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	176, // 227: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	47,  // 228: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
-	82,  // 229: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	168, // 230: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	129, // 231: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 232: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	94,  // 233: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	218, // 234: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
-	173, // 235: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	77,  // 236: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	175, // 237: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	108, // 238: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	175, // 239: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	175, // 240: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	131, // 241: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	122, // 242: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	109, // 243: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	92,  // 244: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	130, // 245: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
-	179, // 246: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 247: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	55,  // 248: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	184, // 249: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	208, // 250: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	187, // 251: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	187, // 252: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
-	181, // 253: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
-	19,  // 254: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	100, // 255: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	101, // 256: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 257: demes.v1.Advert.head:type_name -> demes.v1.Head
-	182, // 258: demes.v1.Advert.admission:type_name -> demes.v1.Admission
-	47,  // 259: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
-	10,  // 260: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	91,  // 261: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	188, // 262: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	186, // 263: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	181, // 264: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
-	18,  // 265: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 266: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	95,  // 267: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 268: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 269: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	188, // 270: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 271: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 272: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	196, // 273: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	204, // 274: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	197, // 275: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	200, // 276: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	192, // 277: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	192, // 278: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	25,  // 279: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
-	193, // 280: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 281: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 282: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 283: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 284: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	77,  // 285: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	203, // 286: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 287: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	202, // 288: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
-	205, // 289: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	207, // 290: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	188, // 291: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	188, // 292: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	23,  // 293: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
-	77,  // 294: demes.v1.PushMemo.Mention.edited:type_name -> demes.v1.EventRef
-	295, // [295:295] is the sub-list for method output_type
-	295, // [295:295] is the sub-list for method input_type
-	295, // [295:295] is the sub-list for extension type_name
-	295, // [295:295] is the sub-list for extension extendee
-	0,   // [0:295] is the sub-list for field type_name
+	219, // 137: demes.v1.Excerpts.readers:type_name -> demes.v1.Excerpts.Reader
+	17,  // 138: demes.v1.PushMemo.held:type_name -> demes.v1.Mark
+	98,  // 139: demes.v1.PushMemo.excerpt_key:type_name -> demes.v1.ExcerptKey
+	99,  // 140: demes.v1.PushMemo.excerpts:type_name -> demes.v1.Excerpts
+	17,  // 141: demes.v1.PushMemo.read:type_name -> demes.v1.Mark
+	221, // 142: demes.v1.PushMemo.mute:type_name -> demes.v1.PushMemo.Mute
+	78,  // 143: demes.v1.PushMemo.deleted:type_name -> demes.v1.EventRef
+	220, // 144: demes.v1.PushMemo.mentions:type_name -> demes.v1.PushMemo.Mention
+	212, // 145: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	103, // 146: demes.v1.Holding.ticket:type_name -> demes.v1.Ticket
+	4,   // 147: demes.v1.Ticket.standing:type_name -> demes.v1.Ticket.Standing
+	192, // 148: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	5,   // 149: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	78,  // 150: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	6,   // 151: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	7,   // 152: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	108, // 153: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	18,  // 154: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	17,  // 155: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	114, // 156: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	15,  // 157: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	184, // 158: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	116, // 159: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	18,  // 160: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	116, // 161: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	18,  // 162: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	18,  // 163: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	78,  // 164: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	126, // 165: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	48,  // 166: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalProof
+	157, // 167: demes.v1.Raft.handover:type_name -> demes.v1.Handover
+	15,  // 168: demes.v1.Events.events:type_name -> demes.v1.Event
+	17,  // 169: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	130, // 170: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	155, // 171: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	131, // 172: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	155, // 173: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	131, // 174: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	135, // 175: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	18,  // 176: demes.v1.Settled.head:type_name -> demes.v1.Head
+	116, // 177: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	134, // 178: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	84,  // 179: demes.v1.Origin.state:type_name -> demes.v1.State
+	15,  // 180: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	29,  // 181: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	17,  // 182: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	18,  // 183: demes.v1.Have.head:type_name -> demes.v1.Head
+	17,  // 184: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	18,  // 185: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	139, // 186: demes.v1.Have.version:type_name -> demes.v1.Version
+	48,  // 187: demes.v1.Have.removals:type_name -> demes.v1.RemovalProof
+	137, // 188: demes.v1.Have.power:type_name -> demes.v1.Power
+	141, // 189: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	139, // 190: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	145, // 191: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	151, // 192: demes.v1.Status.held:type_name -> demes.v1.Held
+	145, // 193: demes.v1.Status.reports:type_name -> demes.v1.Report
+	116, // 194: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	147, // 195: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	148, // 196: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	8,   // 197: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	155, // 198: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	151, // 199: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	153, // 200: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	155, // 201: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	18,  // 202: demes.v1.Marks.head:type_name -> demes.v1.Head
+	17,  // 203: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	155, // 204: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	155, // 205: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 206: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	78,  // 207: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	78,  // 208: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	136, // 209: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	15,  // 210: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	133, // 211: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	178, // 212: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	180, // 213: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	184, // 214: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	171, // 215: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	170, // 216: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	95,  // 217: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	155, // 218: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	20,  // 219: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	166, // 220: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	167, // 221: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	118, // 222: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	131, // 223: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	18,  // 224: demes.v1.Slip.head:type_name -> demes.v1.Head
+	180, // 225: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	163, // 226: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	168, // 227: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	9,   // 228: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	180, // 229: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	48,  // 230: demes.v1.Expulsion.proof:type_name -> demes.v1.RemovalProof
+	83,  // 231: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	172, // 232: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	133, // 233: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	10,  // 234: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	95,  // 235: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	222, // 236: demes.v1.AccountSync.parts:type_name -> demes.v1.AccountSync.Part
+	177, // 237: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	78,  // 238: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	179, // 239: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	112, // 240: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	179, // 241: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	179, // 242: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	135, // 243: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	126, // 244: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	113, // 245: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	93,  // 246: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	134, // 247: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	183, // 248: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	18,  // 249: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	56,  // 250: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	188, // 251: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	212, // 252: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	191, // 253: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	191, // 254: demes.v1.JoinAsk.vacancy:type_name -> demes.v1.AddedChat
+	185, // 255: demes.v1.JoinAsk.advert:type_name -> demes.v1.Advert
+	20,  // 256: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	101, // 257: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	105, // 258: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	102, // 259: demes.v1.JoinAsk.holdings:type_name -> demes.v1.Holding
+	18,  // 260: demes.v1.Advert.head:type_name -> demes.v1.Head
+	186, // 261: demes.v1.Advert.admission:type_name -> demes.v1.Admission
+	48,  // 262: demes.v1.Advert.removals:type_name -> demes.v1.RemovalProof
+	11,  // 263: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	92,  // 264: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	192, // 265: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	190, // 266: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	185, // 267: demes.v1.JoinAnswer.advert:type_name -> demes.v1.Advert
+	19,  // 268: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	19,  // 269: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	96,  // 270: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	15,  // 271: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	102, // 272: demes.v1.JoinAnswer.holdings:type_name -> demes.v1.Holding
+	104, // 273: demes.v1.JoinAnswer.shelf:type_name -> demes.v1.ShelfStamps
+	19,  // 274: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	192, // 275: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	12,  // 276: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	13,  // 277: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	200, // 278: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	208, // 279: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	201, // 280: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	204, // 281: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	196, // 282: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	196, // 283: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	26,  // 284: demes.v1.FileAsk.move:type_name -> demes.v1.MoveFetch
+	197, // 285: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	18,  // 286: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	18,  // 287: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	18,  // 288: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	18,  // 289: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	78,  // 290: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	207, // 291: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	14,  // 292: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	206, // 293: demes.v1.JourneyAnswer.timings:type_name -> demes.v1.JourneyTiming
+	209, // 294: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	211, // 295: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	192, // 296: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	192, // 297: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	24,  // 298: demes.v1.MoveAsk.Chat.wait:type_name -> demes.v1.MoveWait
+	78,  // 299: demes.v1.PushMemo.Mention.edited:type_name -> demes.v1.EventRef
+	300, // [300:300] is the sub-list for method output_type
+	300, // [300:300] is the sub-list for method input_type
+	300, // [300:300] is the sub-list for extension type_name
+	300, // [300:300] is the sub-list for extension extendee
+	0,   // [0:300] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -19405,12 +19736,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[117].OneofWrappers = []any{
+	file_demes_proto_msgTypes[120].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[149].OneofWrappers = []any{
+	file_demes_proto_msgTypes[152].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -19423,8 +19754,8 @@ func file_demes_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
-			NumEnums:      14,
-			NumMessages:   205,
+			NumEnums:      15,
+			NumMessages:   208,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

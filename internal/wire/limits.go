@@ -49,7 +49,7 @@ func BrowserMayAsk(to Target, raw []byte) bool {
 	if Unmarshal(raw, ask) != nil {
 		return false
 	}
-	isForServer := ask.GetServe() != nil || ask.GetAccountFile() != nil
+	isForServer := ask.GetServe() != nil || ask.GetAccountFile() != nil || len(ask.GetHoldings()) > 0
 	needsNoDial := to.Address == "" && len(to.Addresses) == 0
 	return isForServer || ask.GetRequest() != nil && needsNoDial
 }

@@ -108,3 +108,14 @@ func VerifyServerProof(keeper demes.DeviceID, host, nonce string, proof []byte) 
 }
 
 func serverProofBody(host, nonce string) []byte { return []byte(host + "\x00" + nonce) }
+
+// MaxHoldings limits the chats in one check of a server.
+const MaxHoldings = 64
+
+// TicketMAC authenticates a ticket's other fields to the server that has made it.
+func TicketMAC(key ed25519.PrivateKey, v *Ticket) []byte {
+	mac := hmac.New(sha256.New, key.Seed())
+	mac.Write([]byte("DeMes 1 server ticket\x00"))
+	mac.Write(Marshal(&Ticket{Chat: v.GetChat(), Standing: v.GetStanding(), DecidedMs: v.GetDecidedMs(), By: v.GetBy(), Tag: v.GetTag()}))
+	return mac.Sum(nil)
+}

@@ -1824,6 +1824,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/network/server/chats/{chat}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** On a server: delete a chat's log, files, mail and subscriptions, and refuse it from now on. Its members are told, and keep their messages */
+        delete: operations["drop-chat"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/network/server/check": {
         parameters: {
             query?: never;
@@ -3446,6 +3463,8 @@ export interface components {
             certificate_ends?: string;
             /** @description The chat whose members it serves. */
             chat: string;
+            /** @description Its operator has dropped this chat, so it passes on nothing. Tell the user. */
+            dropped?: boolean;
             /** @description The chat's mailbox is there. */
             in_use: boolean;
             /** @description Its device. */
@@ -4967,6 +4986,8 @@ export interface components {
              * @description Set while the renewal of its certificate is overdue. Warn the admins.
              */
             certificate_ends?: string;
+            /** @description Its operator has dropped this chat, so it passes on nothing. Tell the user. */
+            dropped?: boolean;
             /** @description The chat's mailbox is there. */
             in_use: boolean;
             /** @description Its device. */
@@ -10396,6 +10417,36 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Certificate"];
                 };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "drop-chat": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description No Content */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description Error */
             default: {

@@ -14,6 +14,8 @@ func registerHomeChats(r *route.Registry) {
 		"On a server: the chats whose members may bring further chats"), listHomeChats)
 	route.Register(r, route.Operation("move-home-chat", http.MethodPost, "/network/server/home-chats/move", http.StatusOK,
 		"On a server: make one of its chats a home chat in place of another. All chats stay on the server"), moveHomeChat)
+	route.Register(r, route.Operation("drop-chat", http.MethodDelete, "/network/server/chats/{chat}", http.StatusNoContent,
+		"On a server: delete a chat's log, files, mail and subscriptions, and refuse it from now on. Its members are told, and keep their messages"), dropChat)
 }
 
 type homeChatsOutput struct {
@@ -43,4 +45,8 @@ func moveHomeChat(ctx context.Context, n *node.Node, in *moveHomeChatInput) (*ro
 		return nil, err
 	}
 	return listHomeChats(ctx, n, nil)
+}
+
+func dropChat(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Empty, error) {
+	return route.Done(n.DropChat(ctx, in.ChatID()))
 }

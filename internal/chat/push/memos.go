@@ -74,7 +74,7 @@ type pushBox struct {
 	queuedAt    int64         // Mono ms
 	acked       int           // Memos.received at the last memo
 	awaited     []demes.DeviceID
-	isOutOfStep bool // the server has another subscription than Settings
+	isOutOfStep bool // the server has other settings than Settings
 	last        LastPush
 	ringing     demes.EventID
 }
@@ -136,7 +136,8 @@ func (n *Memos) Step(keeper demes.DeviceID, m *wire.ServerOffer) {
 	if own := n.wish.Subscription; own != nil && n.Pusher() == keeper {
 		want = demes.Sum(own)
 	}
-	b.isOutOfStep = want != wire.HashOf(m.GetSubscription())
+	hasOtherSettings := want != demes.Hash{} && demes.Sum(b.Settings) != wire.HashOf(m.GetPushSettings())
+	b.isOutOfStep = want != wire.HashOf(m.GetSubscription()) || hasOtherSettings
 	if m.GetLapsed() {
 		n.lapsed = wire.HashOf(m.GetSubscription())
 	}
@@ -366,6 +367,14 @@ func (n *Memos) settings() *wire.PushMemo {
 		}
 	}
 	return memo
+}
+
+// hashOfSettings returns the hash of those fields of a memo that Memos.settings sets.
+func hashOfSettings(m *wire.PushMemo) demes.Hash {
+	return demes.Sum(wire.Marshal(&wire.PushMemo{
+		Subscription: m.GetSubscription(), Limited: m.GetLimited(), AwaitsFirst: m.GetAwaitsFirst(), Lasting: m.GetLasting(), Mute: m.GetMute(),
+		ReturnKey: m.GetReturnKey(), ExcerptKey: m.GetExcerptKey(), Blocked: m.GetBlocked(),
+	}))
 }
 
 func (n *Memos) post(keeper demes.DeviceID, b *pushBox, memo *wire.PushMemo, onPosted func()) {

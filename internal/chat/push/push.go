@@ -339,9 +339,9 @@ func (p *Pushes) AddToOffer(d demes.DeviceID, offer *wire.ServerOffer) {
 	}
 	delete(p.outdated, d)
 	if s := p.stored.Subscribers[d]; s != nil {
-		hash := demes.Sum(s.Subscription)
+		hash, settings := demes.Sum(s.Subscription), s.Settings
 		offer.Subscription, offer.Lapsed = hash[:], s.HasLapsed
-		offer.LastPush = s.Last.encode()
+		offer.LastPush, offer.PushSettings = s.Last.encode(), settings[:]
 	}
 }
 

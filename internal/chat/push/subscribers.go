@@ -26,6 +26,8 @@ type subscriber struct {
 
 	ExcerptKey []byte `json:"PreviewKey,omitempty"` // encoded
 
+	Settings demes.Hash `json:",omitzero"` // of its last memo; see hashOfSettings
+
 	Held        marks
 	Skipped     marks                   `json:",omitempty"` // up to where messages do not count, though it may lack them
 	Announced   marks                   `json:",omitempty"` // up to where it has had a push
@@ -132,6 +134,7 @@ func (p *Pushes) subscribe(d demes.DeviceID, memo *wire.PushMemo, isBrowser bool
 		s.Skipped = maps.Clone(p.stored.Seen)
 	}
 	p.setExcerptKey(d, s, memo.GetExcerptKey())
+	s.Settings = hashOfSettings(memo)
 	if memo.GetLasting() {
 		s.LastingSince = cmp.Or(before.LastingSince, p.facts.Now().Wall)
 	}

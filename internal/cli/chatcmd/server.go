@@ -122,6 +122,10 @@ func listServers(t *task.Task, absent *demes.Error) {
 		return
 	}
 	for _, s := range all {
+		if s.Dropped {
+			t.Printf("%s: has dropped this chat\n  %s\n", console.Plain(s.Origin), wording.DroppedAdvice)
+			continue
+		}
 		state := "not in use (see demes chat server on)"
 		if s.InUse {
 			state = "in use"

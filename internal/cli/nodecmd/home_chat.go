@@ -65,7 +65,7 @@ more chats here. All chats stay on the server.`,
 func moveHomeChat(ctx context.Context, t *task.Task, chats []demes.ChatView, homes homeChats, from string) (homeChats, error) {
 	to, err := t.FindChat(ctx, chats, t.Args[0])
 	if err != nil {
-		return homes, demes.Problem(demes.CodeUnknownChat, "No single chat of this server fits "+console.InQuotes(t.Args[0]), "Give an id from: demes node home-chat")
+		return homes, errNoSingleChat(t.Args[0])
 	}
 	others := choose.Only(chats, func(c demes.ChatView) bool { return homes.has(c) && c.ID != to.ID })
 	switch {

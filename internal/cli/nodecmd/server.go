@@ -27,11 +27,15 @@ func checkServerOffer(chat demes.ChatView) []check {
 		Advice: wording.ServerTrust(*offer) + " " + wording.ServerKeepsList + " To agree: demes chat server on -c " + wording.Short(chat.ID)}}
 }
 
-// checkServerWarnings returns what runs out at the servers of the chats, once for each server.
+// checkServerWarnings returns what runs out at the servers of the chats, once for each server, and the chats that they have dropped.
 func checkServerWarnings(chats []demes.ChatView) (bad []check) {
 	for _, chat := range chats {
 		for _, m := range chat.Members {
 			if m.Server == nil || chat.Phase != demes.PhaseLive {
+				continue
+			}
+			if m.Server.Dropped {
+				bad = append(bad, check{Name: "server", Detail: m.Server.Origin + " has dropped " + console.InQuotes(chat.Title), Advice: wording.DroppedAdvice})
 				continue
 			}
 			for _, detail := range serverWarnings(*m.Server) {

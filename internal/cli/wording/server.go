@@ -27,6 +27,9 @@ func LeaveServer(chat demes.ChatView, origin string) string {
 // ServerKeepsList ends each question about a server.
 const ServerKeepsList = "It also keeps your list of chats, locked with your 24 words, until you withdraw that with demes account server-file off."
 
+// DroppedAdvice says what the members of a chat that its server has dropped can do.
+const DroppedAdvice = "Your messages stay here. The server passes on no more. An admin can remove it with demes member remove, and choose another mailbox."
+
 // ServerTrust says what a server can learn.
 func ServerTrust(s demes.ServerView) string {
 	if s.ServesApp {

@@ -2,6 +2,7 @@ package accountfile
 
 import (
 	"bytes"
+	"errors"
 	"maps"
 	"sync"
 
@@ -15,25 +16,50 @@ import (
 const maxGuestFiles = 2048
 
 var (
-	valueIndex = storekey.NewProfile("account files", storekey.OfDevice, storekey.KeptOnRestore)
-	filePrefix = storekey.NewProfilePrefix("account file of ")
+	valueIndex  = storekey.NewProfile("account files", storekey.OfDevice, storekey.KeptOnRestore)
+	valueStamps = storekey.NewProfile("account file stamps", storekey.OfDevice, storekey.KeptOnRestore)
+	filePrefix  = storekey.NewProfilePrefix("account file of ")
 )
 
 // index has the hash of each account's locator. Zero is the tombstone of a withdrawn file.
 type index map[string]demes.Hash
 
+// stamps date an account's file or tombstone, in the server's Unix ms; see wire.ShelfStamps.
+type stamps struct {
+	Stored int64 `json:",omitempty"`
+	Chosen int64 `json:",omitempty"`
+}
+
+func stampsOf(m *wire.ShelfStamps) stamps { return stamps{m.GetStoredMs(), m.GetChosenMs()} }
+
+func (s stamps) encode() *wire.ShelfStamps {
+	return &wire.ShelfStamps{StoredMs: s.Stored, ChosenMs: s.Chosen}
+}
+
 // Shelf holds a server's account files. It is safe for concurrent use.
 type Shelf struct {
 	values profile.Values
+	now    func() demes.Now
 
-	mu    sync.Mutex
-	index index
+	mu     sync.Mutex
+	index  index
+	stamps map[string]stamps // by account
 }
 
 // OpenShelf loads the index of the files. After an error the shelf is empty, and the members fill it again.
-func OpenShelf(values profile.Values) (*Shelf, error) {
-	s := &Shelf{values: values, index: index{}}
-	return s, profile.LoadJSON(values, valueIndex, &s.index)
+func OpenShelf(values profile.Values, now func() demes.Now) (*Shelf, error) {
+	s := &Shelf{values: values, now: now, index: index{}, stamps: map[string]stamps{}}
+	if err := profile.LoadJSON(values, valueIndex, &s.index); err != nil {
+		return s, err
+	}
+	return s, profile.LoadJSON(values, valueStamps, &s.stamps)
+}
+
+// Stamps dates an account's file or tombstone.
+func (s *Shelf) Stamps(account demes.AccountID) *wire.ShelfStamps {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.stamps[account.String()].encode()
 }
 
 // Lookup returns the file that has a locator, or nil.
@@ -67,7 +93,7 @@ func (s *Shelf) Handle(from demes.AccountID, isAtHome bool, ask *wire.AccountFil
 		return refusal(demes.CodeStorageFull)
 	}
 	if len(ask.GetSealed()) == 0 {
-		return answerTo(s.put(account, demes.Hash{}, nil))
+		return s.store(account, demes.Hash{}, nil, true)
 	}
 	owner, isTaken := s.index.ownerOf(locator)
 	isAnothers := isTaken && owner != account
@@ -82,7 +108,24 @@ func (s *Shelf) Handle(from demes.AccountID, isAtHome bool, ask *wire.AccountFil
 	if hash := demes.Sum(current); len(current) > 0 && !bytes.Equal(ask.GetReplaces(), hash[:]) {
 		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, AccountFile: current}
 	}
-	return answerTo(s.put(account, locator, ask.GetSealed()))
+	return s.store(account, locator, ask.GetSealed(), ask.GetAgrees())
+}
+
+// store persists a file or tombstone, and then its stamps. s.mu must be held.
+func (s *Shelf) store(account string, locator demes.Hash, sealed []byte, isChoice bool) *wire.JoinAnswer {
+	if s.put(account, locator, sealed) != nil {
+		return refusal(demes.CodeStorageFull)
+	}
+	next := s.stamps[account]
+	next.Stored = max(s.now().Wall, next.Stored+1)
+	if isChoice {
+		next.Chosen = next.Stored
+	}
+	s.stamps[account] = next
+	if profile.SaveJSON(s.values, valueStamps, s.stamps) != nil {
+		return refusal(demes.CodeStorageFull)
+	}
+	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Shelf: next.encode()}
 }
 
 // put writes the index first, so that a crash leaves no file that it does not list. s.mu must be held.
@@ -118,20 +161,14 @@ func (s *Shelf) Retain(people map[string]bool) error {
 			return err
 		}
 		delete(next, account)
+		delete(s.stamps, account)
 	}
 	if len(next) == len(s.index) {
 		return nil
 	}
-	return s.setIndex(next)
+	return errors.Join(s.setIndex(next), profile.SaveJSON(s.values, valueStamps, s.stamps))
 }
 
 func refusal(code demes.Code) *wire.JoinAnswer {
 	return &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(code)}
-}
-
-func answerTo(storeErr error) *wire.JoinAnswer {
-	if storeErr != nil {
-		return refusal(demes.CodeStorageFull)
-	}
-	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME}
 }

@@ -82,6 +82,7 @@ type upload struct {
 	Fingerprint demes.Hash `json:",omitzero"`  // of what was stored
 	File        demes.Hash `json:",omitzero"`  // the hash of the last file that this device has seen there
 	StoredAt    int64      `json:",omitempty"` // Unix ms
+	Stamps      stamps     `json:",omitzero"`  // the highest with which the server has answered this device
 }
 
 type failure struct {
@@ -212,11 +213,37 @@ func (u *Uploader) Review(ctx context.Context) {
 		if stores {
 			next, err = u.store(ctx, s, last, fingerprint)
 		} else {
-			_, err = u.ask(ctx, s, &wire.AccountFileAsk{})
+			next, err = u.withdraw(ctx, s)
 		}
 		u.record(s, choices, next, err)
 		u.cfg.OnChanged()
 	}
+}
+
+// Compare takes the stamps that a server reports for the account. If they have gone back, the server was restored, and
+// gets the user's choice or the file again.
+func (u *Uploader) Compare(keeper demes.DeviceID, reported *wire.ShelfStamps) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	last, there := u.uploads[keeper.String()], stampsOf(reported)
+	switch {
+	case there.Chosen < last.Stamps.Chosen:
+		last.OwesChoice = true
+	case there.Stored < last.Stamps.Stored:
+		last.Fingerprint = demes.Hash{}
+	default:
+		return
+	}
+	u.uploads[keeper.String()] = last
+	u.choices++ // a request that is under way would undo this
+	if err := profile.SaveJSON(u.cfg.Values, valueProgress, u.uploads); err != nil {
+		u.cfg.Log.Warn("that a server has lost the account file is not stored", "err", err)
+	}
+}
+
+func (u *Uploader) withdraw(ctx context.Context, s Server) (upload, error) {
+	answer, err := u.ask(ctx, s, &wire.AccountFileAsk{})
+	return upload{Stamps: stampsOf(answer.GetShelf())}, err
 }
 
 func (u *Uploader) mayAsk(s Server, choices int) bool {
@@ -238,7 +265,11 @@ func (u *Uploader) store(ctx context.Context, s Server, last upload, fingerprint
 		return last, err
 	}
 	if answer.GetState() == wire.JoinAnswer_WELCOME {
-		return upload{Fingerprint: fingerprint, File: demes.Sum(sealed), StoredAt: u.cfg.Now().Wall}, nil
+		seen := stampsOf(answer.GetShelf())
+		if !last.OwesChoice { // the server may be a restored one that has yet to be checked
+			seen.Chosen = max(seen.Chosen, last.Stamps.Chosen)
+		}
+		return upload{Fingerprint: fingerprint, File: demes.Sum(sealed), StoredAt: u.cfg.Now().Wall, Stamps: seen}, nil
 	}
 	if demes.Sum(answer.GetAccountFile()) == last.File {
 		return last, errRefused

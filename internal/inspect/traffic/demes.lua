@@ -979,6 +979,7 @@ schema = {
     [25] = { name = "head", form = "message", encoding = 2, inner = "signed_head" },
     [26] = { name = "knock", form = "message", encoding = 2, inner = "knock" },
     [27] = { name = "news", form = "message", encoding = 2, inner = "account_news" },
+    [28] = { name = "recheck", form = "bool", encoding = 0 },
     [40] = { name = "deletions_ask", form = "message", encoding = 2, inner = "deletions_ask" },
     [41] = { name = "deletions", form = "message", encoding = 2, inner = "deletions" },
     [42] = { name = "realtime", form = "message", encoding = 2, inner = "realtime" },
@@ -1064,6 +1065,12 @@ schema = {
     [1] = { name = "on", form = "bool", encoding = 0 },
     [2] = { name = "chosen_at", form = "uint", encoding = 0 },
   },
+  ["holding"] = {
+    [1] = { name = "chat", form = "id", encoding = 2 },
+    [2] = { name = "tag", form = "size", encoding = 2 },
+    [3] = { name = "ticket", form = "message", encoding = 2, inner = "ticket" },
+    [4] = { name = "account", form = "id", encoding = 2 },
+  },
   ["host_record"] = {
     [1] = { name = "council", form = "id", encoding = 2, repeated = true },
     [2] = { name = "cause", form = "enum", encoding = 0, names = { [0] = "UNSTATED", [1] = "LOST", [2] = "DEPARTED", [3] = "OUTRANKED", [4] = "REQUESTED", [5] = "RESTING", [6] = "CONTINUED", } },
@@ -1126,6 +1133,8 @@ schema = {
     [18] = { name = "needed", form = "uint", encoding = 0 },
     [19] = { name = "departure", form = "message", encoding = 2, repeated = true, inner = "event" },
     [25] = { name = "account_file", form = "size", encoding = 2 },
+    [26] = { name = "holdings", form = "message", encoding = 2, repeated = true, inner = "holding" },
+    [27] = { name = "shelf", form = "message", encoding = 2, inner = "shelf_stamps" },
   },
   ["join_ask"] = {
     [1] = { name = "request", form = "message", encoding = 2, inner = "join_request" },
@@ -1140,6 +1149,7 @@ schema = {
     [11] = { name = "began_ms", form = "int", encoding = 0 },
     [12] = { name = "serve", form = "message", encoding = 2, inner = "serve_ask" },
     [20] = { name = "account_file", form = "message", encoding = 2, inner = "account_file_ask" },
+    [21] = { name = "holdings", form = "message", encoding = 2, repeated = true, inner = "holding" },
   },
   ["join_body"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
@@ -1474,6 +1484,7 @@ schema = {
     [21] = { name = "excerpt_keys", form = "message", encoding = 2, repeated = true, inner = "excerpt_key" },
     [22] = { name = "last_push", form = "message", encoding = 2, inner = "push_result" },
     [23] = { name = "ringing", form = "message", encoding = 2, inner = "event_ref" },
+    [24] = { name = "push_settings", form = "size", encoding = 2 },
   },
   ["settings"] = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },
@@ -1500,6 +1511,10 @@ schema = {
     [5] = { name = "record", form = "message", encoding = 2, inner = "record" },
     [6] = { name = "held", form = "message", encoding = 2, inner = "mark" },
     [7] = { name = "slot", form = "uint", encoding = 0 },
+  },
+  ["shelf_stamps"] = {
+    [1] = { name = "stored_ms", form = "int", encoding = 0 },
+    [2] = { name = "chosen_ms", form = "int", encoding = 0 },
   },
   ["signed_head"] = {
     [1] = { name = "body", form = "message", encoding = 2, inner = "head_body" },
@@ -1580,6 +1595,14 @@ schema = {
     [1] = { name = "term", form = "uint", encoding = 0 },
     [2] = { name = "suspect", form = "id", encoding = 2 },
     [3] = { name = "withdrawn", form = "bool", encoding = 0 },
+  },
+  ["ticket"] = {
+    [1] = { name = "chat", form = "id", encoding = 2 },
+    [2] = { name = "standing", form = "enum", encoding = 0, names = { [0] = "BROUGHT", [1] = "HOME", [2] = "DROPPED", } },
+    [3] = { name = "decided_ms", form = "int", encoding = 0 },
+    [4] = { name = "by", form = "id", encoding = 2 },
+    [5] = { name = "tag", form = "size", encoding = 2 },
+    [6] = { name = "mac", form = "size", encoding = 2 },
   },
   ["typing"] = {
   },

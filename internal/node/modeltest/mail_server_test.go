@@ -88,6 +88,36 @@ func (s *ownServer) stop() {
 	s.world.must(s.web.Close())
 }
 
+// serverSnapshot is a folder with a copy of a server's disk.
+type serverSnapshot string
+
+// folders returns where the server's profile and its web server store their data.
+func (s *ownServer) folders() []string {
+	return []string{s.disk.dir, filepath.Join(s.world.dir, s.name+"-web")}
+}
+
+// snapshot copies the disk of the running server, which restarts for that.
+func (s *ownServer) snapshot() serverSnapshot {
+	s.stop()
+	defer s.start()
+	to := s.world.t.TempDir()
+	for _, dir := range s.folders() {
+		s.world.must(os.CopyFS(filepath.Join(to, filepath.Base(dir)), os.DirFS(dir)))
+	}
+	return serverSnapshot(to)
+}
+
+// restore puts a snapshot back in place of the running server's disk, and restarts it.
+func (s *ownServer) restore(from serverSnapshot) {
+	s.world.tracef("the server is restored")
+	s.stop()
+	defer s.start()
+	for _, dir := range s.folders() {
+		s.world.must(os.RemoveAll(dir))
+		s.world.must(os.CopyFS(dir, os.DirFS(filepath.Join(string(from), filepath.Base(dir)))))
+	}
+}
+
 // pass lets time go by. The server is off while nobody visits, because its timers would make a day expensive.
 func (w *mailWorld) pass(d time.Duration) {
 	if w.server != nil && d >= time.Hour {

@@ -32,6 +32,16 @@ func (cs *Set) Delete(ctx context.Context, id demes.ChatID, isReturning bool) er
 	return err
 }
 
+// Purge stops a keeper's chat and deletes it, without a word to its members. It does nothing if there is none.
+func (cs *Set) Purge(id demes.ChatID) error {
+	cs.entering.Lock()
+	defer cs.entering.Unlock()
+	if r := cs.Runner(id); r != nil {
+		return cs.purge(r)
+	}
+	return nil
+}
+
 // EraseNow physically erases the deleted data from the store.
 func (cs *Set) EraseNow() { cs.writer.eraseNow() }
 

@@ -37,6 +37,8 @@ type Keeper interface {
 	Release(ctx context.Context, id demes.ChatID) bool
 	// IsDeleted reports whether a chat only waits to be purged.
 	IsDeleted(id demes.ChatID) bool
+	// Has reports whether the server stores a chat, also one that it is out of.
+	Has(id demes.ChatID) bool
 	// Join starts or retries a join through the connection of the device that has sent the link.
 	Join(ctx context.Context, from demes.DeviceID, link *wire.Link) error
 }
@@ -44,7 +46,20 @@ type Keeper interface {
 // admitted is stored as JSON under its field names. It is replaced, and never modified.
 type admitted struct {
 	Links   []setupLink
-	Brought map[string]brought // by chat; any other chat is a home chat
+	Brought map[string]brought // by chat; any other chat is a home chat, unless it is dropped
+
+	Decided map[string]decision `json:",omitempty"` // by chat; never deleted, so that an old ticket cannot undo one
+}
+
+// decision is the operator's last one about a chat: to add it, to move a home chat, or to drop it.
+type decision struct {
+	At        int64 // Unix ms; it only rises
+	IsDropped bool  `json:",omitempty"`
+}
+
+// decide records a decision of the operator.
+func (s *admitted) decide(id demes.ChatID, now int64, isDropped bool) {
+	s.Decided[id.String()] = decision{At: max(now, s.Decided[id.String()].At+1), IsDropped: isDropped}
 }
 
 type setupLink struct {
@@ -85,7 +100,25 @@ func (a *Admissions) BroughtBy(id demes.ChatID) string { return a.state.Load().B
 // IsHome reports whether a chat's members may bring further chats.
 func (a *Admissions) IsHome(id demes.ChatID) bool {
 	_, isBrought := a.state.Load().Brought[id.String()]
-	return !isBrought
+	return !isBrought && !a.IsDropped(id)
+}
+
+// IsDropped reports whether the operator has dropped a chat, and has not added it since.
+func (a *Admissions) IsDropped(id demes.ChatID) bool {
+	return a.state.Load().Decided[id.String()].IsDropped
+}
+
+// Decide records that the operator has dropped a chat, or has given the server its link.
+func (a *Admissions) Decide(id demes.ChatID, isDropped bool) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	next := a.edit()
+	if isDropped {
+		delete(next.Brought, id.String())
+		next.Links = slices.DeleteFunc(next.Links, func(l setupLink) bool { return l.Chat == id.String() })
+	}
+	next.decide(id, a.now().Wall, isDropped)
+	return a.commit(next)
 }
 
 // MoveHome makes a chat a home chat in place of another. That one stays on the server, with its tag, like a brought chat.
@@ -96,6 +129,8 @@ func (a *Admissions) MoveHome(from demes.ChatID, fromTag string, to demes.ChatID
 	promoted, wasBrought := next.Brought[to.String()]
 	delete(next.Brought, to.String())
 	next.Brought[from.String()] = brought{Tag: fromTag}
+	next.decide(from, a.now().Wall, false)
+	next.decide(to, a.now().Wall, false)
 	err := a.commit(next)
 	if err == nil && wasBrought {
 		a.tags.Store(promoted.Tag, to)
@@ -106,6 +141,9 @@ func (a *Admissions) MoveHome(from demes.ChatID, fromTag string, to demes.ChatID
 // ClaimTag reports whether a chat may have the mailbox of a tag. A founder can choose the tag, so a brought chat gets
 // only the one with which it was admitted, and never that of a home chat.
 func (a *Admissions) ClaimTag(id demes.ChatID, tag string) bool {
+	if a.IsDropped(id) {
+		return false
+	}
 	one, isBrought := a.state.Load().Brought[id.String()]
 	if !isBrought {
 		a.tags.Store(tag, id)
@@ -122,8 +160,9 @@ func (a *Admissions) isTagOfOtherHome(id demes.ChatID, tag string) bool {
 // edit returns a copy of the state without the links that are spent. a.mu must be held.
 func (a *Admissions) edit() *admitted {
 	old := a.state.Load()
-	next := &admitted{Links: slices.Clone(old.Links), Brought: map[string]brought{}}
+	next := &admitted{Links: slices.Clone(old.Links), Brought: map[string]brought{}, Decided: map[string]decision{}}
 	maps.Copy(next.Brought, old.Brought)
+	maps.Copy(next.Decided, old.Decided)
 	next.Links = slices.DeleteFunc(next.Links, func(l setupLink) bool {
 		return l.NotAfter < a.now().Wall || l.Chat != "" && a.keeper.Serves(parseChat(l.Chat))
 	})
@@ -132,7 +171,8 @@ func (a *Admissions) edit() *admitted {
 
 // commit persists a state if it differs, and makes it the current one. a.mu must be held.
 func (a *Admissions) commit(next *admitted) error {
-	if old := a.state.Load(); slices.Equal(old.Links, next.Links) && maps.Equal(old.Brought, next.Brought) {
+	old := a.state.Load()
+	if slices.Equal(old.Links, next.Links) && maps.Equal(old.Brought, next.Brought) && maps.Equal(old.Decided, next.Decided) {
 		return nil
 	}
 	if err := profile.SaveJSON(a.values, valueAdmissions, next); err != nil {
@@ -184,6 +224,8 @@ func (a *Admissions) admit(ctx context.Context, from demes.DeviceID, ask *wire.S
 	link, isMember := next.findLink(from, ask), slices.Contains(chats, id)
 	mayBring := len(ask.GetSetup()) == 0 && slices.ContainsFunc(chats, a.IsHome)
 	switch {
+	case link == nil && a.IsDropped(id):
+		return demes.CodeRefused
 	case link == nil && isMember:
 		return ""
 	case link == nil && !mayBring:
@@ -193,6 +235,9 @@ func (a *Admissions) admit(ctx context.Context, from demes.DeviceID, ask *wire.S
 	case a.keeper.Serves(id) && !isMember:
 		return demes.CodeTooMany // its join may have ended a moment ago, or the server lags behind the chat
 	case link != nil:
+		if link.Chat == "" {
+			next.decide(id, a.now().Wall, false)
+		}
 		link.bind(id, from)
 		delete(next.Brought, id.String())
 	default:

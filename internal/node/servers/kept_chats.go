@@ -36,6 +36,8 @@ func (k *keptChats) Serves(id demes.ChatID) bool {
 	return r != nil && !r.IsDeleted() && r.Summary().IsIn()
 }
 
+func (k *keptChats) Has(id demes.ChatID) bool { return k.cfg.Chats.Runner(id) != nil }
+
 func (k *keptChats) Release(ctx context.Context, id demes.ChatID) bool {
 	joins := k.cfg.Joins()
 	if k.Serves(id) || joins == nil || joins.IsWaitingFor(id) {

@@ -94,6 +94,22 @@ func (mc *MemberChats) Use(ctx context.Context, id demes.ChatID, keeper demes.De
 	return mc.cfg.Mail.Operations().UseServerMailbox(ctx, id, keeper)
 }
 
+func (mc *MemberChats) Locate(ctx context.Context, id demes.ChatID, keeper demes.DeviceID) (string, []string, error) {
+	type location struct {
+		tag       string
+		addresses []string
+	}
+	found, err := mc.cfg.Chats.Read(ctx, id, func(_ *runner.Runner, c *chat.Chat) (location, error) {
+		state := c.Facts().State()
+		found := location{tag: wire.ServerTag(state.Group.ID())}
+		if k := state.Keepers[keeper]; k != nil {
+			found.addresses = slices.Clone(k.Addresses)
+		}
+		return found, nil
+	})
+	return found.tag, found.addresses, err
+}
+
 func (mc *MemberChats) Ask(ctx context.Context, to wire.Target, request []byte) ([]byte, error) {
 	answer, _, err := mc.cfg.Network.Join(ctx, to, request)
 	return answer, err

@@ -61,6 +61,8 @@ type Chats interface {
 	RemoveMember(ctx context.Context, id demes.ChatID, device demes.DeviceID) error
 	// Use moves a chat's mailbox to a keeper, and with takesApp also its address of the browser app.
 	Use(ctx context.Context, id demes.ChatID, keeper demes.DeviceID, takesApp bool) error
+	// Locate returns a chat's tag, and the addresses that its log has for a keeper.
+	Locate(ctx context.Context, id demes.ChatID, keeper demes.DeviceID) (tag string, addresses []string, err error)
 	// Ask sends a request of the join protocol.
 	Ask(ctx context.Context, to wire.Target, request []byte) ([]byte, error)
 	// Show refreshes a chat in the UI.

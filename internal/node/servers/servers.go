@@ -8,8 +8,11 @@
 //
 //	admissions.go    the server's side: setup links, and who may bring a chat
 //	requests.go      the member's side: asking until the chat uses the server
+//	checker.go       the member's side: checking on each link what a server holds
+//	tickets.go      the server's side of that: taking a forgotten chat again
+//	drop.go          the operator drops a chat
 //	home.go          the user's consent for new chats, and following a replacement
-//	member_chats.go  the chats, for those two
+//	member_chats.go  the chats, for the member's side
 //	service.go       Service, with web.go, service_part.go, home_chats.go, kept_chats.go and shelf.go
 //	role.go          whether a profile is a keeper
 package servers

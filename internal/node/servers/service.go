@@ -22,6 +22,7 @@ type ServiceConfig struct {
 	Web        Web                // nil: this node is no server
 	Joins      func() *join.Joins // returns nil while the node is opening
 	DeleteChat func(context.Context, demes.ChatID) error
+	Send       func(to demes.DeviceID, frame []byte) bool
 	Now        func() demes.Now
 	Log        *slog.Logger
 }
@@ -46,7 +47,7 @@ func OpenService(cfg ServiceConfig) (s *Service, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s.shelf, err = accountfile.OpenShelf(s.cfg.Store)
+	s.shelf, err = accountfile.OpenShelf(s.cfg.Store, s.cfg.Now)
 	if err != nil {
 		s.cfg.Log.Error("the account files cannot be read; the members store them again within a day", "err", err)
 	}

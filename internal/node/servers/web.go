@@ -24,6 +24,8 @@ type Web interface {
 	Expect(chat demes.ChatID, tag string) (release func())
 	// MailBytes returns the size of the mailboxes, by chat.
 	MailBytes() map[string]int64
+	// DeleteMail deletes a chat's notes.
+	DeleteMail(demes.ChatID) error
 	// Check tests the server from the outside, which takes seconds.
 	Check(context.Context) []demes.ServerCheck
 	// Certificate describes the certificate that the server orders itself. It returns false if it orders none.

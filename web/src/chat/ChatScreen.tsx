@@ -10,7 +10,7 @@ import { Knocks } from '../lobby/Knocks'
 import { PersonCards } from '../members/PersonCards'
 import { Partner } from '../members/PersonLink'
 import { ScheduledLine } from '../scheduled/ScheduledLine'
-import { serversWithWarnings } from '../server/warnings'
+import { serversThatDropped, serversWithWarnings } from '../server/warnings'
 import { useNames, useStore } from '../state/context'
 import { ONE_COLUMN, PANEL_BESIDE, useMedia } from '../ui/useMedia'
 import { isGroup, partnerOf } from '../state/partner'
@@ -39,6 +39,7 @@ const WakingHint = soon(async () => (await import('../notifications/NotifyHint')
 const StatusLine = soon(async () => (await import('../status/StatusLine')).StatusLine)
 const ServerRequestLine = later(async () => (await import('../server/ServerRequestLine')).ServerRequestLine)
 const ServerWarning = later(async () => (await import('../server/ServerWarning')).ServerWarning)
+const ServerDropped = later(async () => (await import('../server/ServerDropped')).ServerDropped)
 const ServerQuestion = later(async () => (await import('../server/ServerQuestion')).ServerQuestion)
 const Panel = later(async () => (await import('../members/Panel')).Panel)
 const InviteDialog = laterDialog(async () => (await import('../members/InviteDialog')).InviteDialog)
@@ -120,6 +121,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <Knocks chat={chat} />
         <ApartLine chat={chat} onInvite={() => setInviting(true)} />
         {chat.server_request !== undefined && <ServerRequestLine chat={chat} request={chat.server_request} names={names} />}
+        {serversThatDropped(chat).map((server) => <ServerDropped key={server.keeper} server={server} />)}
         {canManage(chat, me) && serversWithWarnings(chat).map((server) => <ServerWarning key={server.keeper} server={server} />)}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.suggests_admin === true && chat.server_offer === undefined && <AdminHint chat={chat} names={names} />}

@@ -17,6 +17,7 @@ import { draw } from '../testing/draw'
 import { chat, member, node } from '../testing/samples'
 import { NameForm } from '../webapp/Entrance'
 import { JoinProgress } from '../welcome/JoinProgress'
+import { ServerDropped } from './ServerDropped'
 import { ServerQuestion } from './ServerQuestion'
 import { ServerSteps } from './ServerSteps'
 import { ServerWarning } from './ServerWarning'
@@ -149,6 +150,13 @@ it.each([[['stored'], 1, /^Stored/u], [['stored', 'uploading'], 1, /^Uploading/u
     expect(container.textContent).toMatch(words)
   },
 )
+
+it('says that a server has dropped the chat, and that the messages stay', async () => {
+  const drawn = await show(<ServerDropped server={{ ...SERVER, dropped: true }} />, [])
+  expect(drawn.container.textContent).toMatch(/chat\.example\.org no longer carries this chat.*Your messages stay/u)
+  await press('Close')
+  expect(drawn.container.textContent).toBe('')
+})
 
 it('shows a closed warning again when it gets worse', async () => {
   const drawn = await show(<ServerWarning server={{ ...SERVER, room: 'low', certificate_ends: '2030-05-05T12:00:00Z' }} />, [])

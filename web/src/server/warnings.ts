@@ -4,3 +4,8 @@ import type { Chat, Server } from '../api/types'
 export function serversWithWarnings(chat: Chat): Server[] {
   return chat.members.flatMap((member) => member.server ?? []).filter((server) => server.room !== undefined || server.certificate_ends !== undefined)
 }
+
+/** Returns the chat's servers whose operator has dropped it. */
+export function serversThatDropped(chat: Chat): Server[] {
+  return chat.members.flatMap((member) => member.server ?? []).filter((server) => server.dropped === true)
+}
