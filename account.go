@@ -147,6 +147,8 @@ type BackupResult struct {
 	Files    int       `json:"files"`
 	// MissingFiles counts the files of its messages that were not on this device, or were damaged there.
 	MissingFiles int `json:"missing_files,omitempty"`
+	// OfServer marks a server's backup, which cannot count messages.
+	OfServer bool `json:"of_server,omitempty"`
 }
 
 // BackupFailure says why a backup was not made.

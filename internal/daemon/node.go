@@ -103,7 +103,7 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 		},
 		Name: cfg.Name, DeviceName: cmp.Or(cfg.DeviceName, computerName()), Phone: cfg.Phone != nil, WebApp: project.WebApp, Pusher: push.NewWaker(cfg.Push), Version: cfg.Version, DataDir: cfg.Dir, OpenLobby: cfg.OpenLobby, Keeper: cfg.Keeper, IfNew: cfg.IfNew, Faults: cfg.Faults, Log: cfg.Log,
 		Restored: kept.Restored(), Now: node.Clock(cfg.ClockSkew), OnBattery: battery.InUse, StayAwake: cfg.stayAwake, Export: cfg.export, KeyLog: cfg.KeyLog.Path(),
-		Mail: mailOptions(cfg, kept), Server: web.forNode(),
+		Mail: mailOptions(cfg, kept), Server: web.forNode(), CopyFolder: web.folderCopier(kept),
 		Web: linkpreview.Options{Possible: !cfg.Loopback}, CallPort: cfg.CallPort, CallHosts: callHosts(cfg),
 	})
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/p2p/pipe"
 	"github.com/demes-chat/demes/internal/server"
+	"github.com/demes-chat/demes/internal/store"
 )
 
 // webServer is the server of demes serve --web. The zero value stands for none.
@@ -43,6 +44,17 @@ func (w webServer) forNode() servers.Web {
 		return nil
 	}
 	return w.server
+}
+
+// folderCopier returns the function that copies a keeper's databases and certificate for a backup.
+func (w webServer) folderCopier(db *store.Store) func(dir string) ([]byte, error) {
+	return func(dir string) ([]byte, error) {
+		key, err := db.CopyTo(dir)
+		if err == nil && w.server != nil {
+			err = w.server.CopyTo(dir)
+		}
+		return key, err
+	}
 }
 
 func (w webServer) setKey(key ed25519.PrivateKey) {

@@ -66,7 +66,7 @@ func (n *Node) openAccount() {
 		Me: n.me, IsKeeper: n.keeper, IsPhone: n.cfg.Phone, DataDir: n.cfg.DataDir, Own: n.ownAccount(), Revocations: n.revocations,
 		Store: n.store, Lock: n.cfg.Lock, Blobs: n.cfg.Files, Chats: n.chats, Rounds: n.rounds, Hub: n.hub, Network: n.transport, Mail: n.mail,
 		MailClient: n.cfg.Mail.Client, Imports: n.Imports, OwnChats: n.ownChats, AccountFile: n.accountFile, Joins: n.startedJoins.Load,
-		Now: n.now, Log: n.log,
+		CopyFolder: n.cfg.CopyFolder, Now: n.now, Log: n.log,
 	})
 }
 

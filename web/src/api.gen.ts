@@ -2580,6 +2580,7 @@ export interface components {
             messages: number;
             /** Format: int64 */
             missing_files?: number;
+            of_server?: boolean;
             /** Format: int64 */
             size: number;
         };

@@ -32,7 +32,9 @@ func Backup(p *task.Program) *cobra.Command {
 
 A backup is one encrypted file with your account and all your chats, with their
 messages and the files that are on this device. Disappearing messages are left
-out. demes account import restores it, also if no other member is left.`,
+out. demes account import restores it, also if no other member is left.
+
+On a server, a backup has its key, chats, files, mail and certificate.`,
 	}, func(ctx context.Context, t *task.Task) error {
 		state, err := client.Get[demes.BackupView](ctx, t.Node, "/backup")
 		if err == nil {
@@ -88,7 +90,11 @@ func backupContents(b demes.BackupResult) string {
 		}
 		return strconv.Itoa(n) + " " + thing
 	}
-	text := fmt.Sprintf("%s, %s, %s (%s)", some(b.Chats, "chat"), some(b.Messages, "message"), some(b.Files, "file"), humanparse.SizeText(b.Size))
+	messages := some(b.Messages, "message")
+	if b.OfServer {
+		messages = "the server's key and mail"
+	}
+	text := fmt.Sprintf("%s, %s, %s (%s)", some(b.Chats, "chat"), messages, some(b.Files, "file"), humanparse.SizeText(b.Size))
 	if b.MissingFiles > 0 {
 		text += "; without " + some(b.MissingFiles, "file") + " that this device does not have"
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/localfile"
@@ -95,7 +96,9 @@ as one of its members is online: see demes chats. If your old device still
 works, you can use both.
 
 If the old profile had a passphrase, the new one is locked with that of the backup.
-Automatic backups go on, also with that passphrase.` + task.AboutPassphrase,
+Automatic backups go on, also with that passphrase.
+
+The backup of a server restores that server, into an empty data folder.` + task.AboutPassphrase,
 		Args: cmdline.WordsAndDash("a file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := localfile.Path(args[0])
@@ -191,17 +194,25 @@ func importBackup(ctx context.Context, p *task.Program, file *os.File, fromInput
 		return backup.Open(p.Progress(io.NewSectionReader(file, 0, info.Size()), 0, info.Size()), passphrase)
 	}
 	var right, lacks string
+	var isOfServer bool
 	err = p.TryPassphrase(ctx, "passphrase of the file", fromInput, func(passphrase string) error {
 		opened, err := open(passphrase)
 		right = passphrase
 		if err != nil {
 			return err
 		}
-		lacks = describeRestored(opened)
+		lacks, isOfServer = describeRestored(opened), opened.IsOfServer()
 		return opened.Verify(ctx)
 	})
 	if err != nil {
 		return err
+	}
+	if isOfServer {
+		opened, err := open(right)
+		if err != nil {
+			return err
+		}
+		return importServer(ctx, p, opened, right)
 	}
 	return createProfile(p, lacks, func(kept *store.Store) error {
 		if err := nodeprofile.CheckEmpty(kept); err != nil {
@@ -224,6 +235,30 @@ func importBackup(ctx context.Context, p *task.Program, file *os.File, fromInput
 	})
 }
 
+// importServer restores the backup of a server into an empty data folder.
+func importServer(ctx context.Context, p *task.Program, from *backup.Reader, passphrase string) error {
+	dir, err := p.Folder()
+	if err != nil {
+		return err
+	}
+	err = from.RestoreServer(ctx, dir, func(dir string, secret []byte) error {
+		key := keystore.NewKey(dir, secret)
+		if err := key.WriteFile(); err != nil || !from.Protection().HasPassphrase {
+			return err
+		}
+		return keystore.Lock{Key: key, Ring: p.Keychain()}.Protect(passphrase)
+	})
+	if err == nil {
+		err = client.MarkKeeper(dir, true)
+	}
+	if err != nil {
+		return err
+	}
+	p.Printf("The server is restored. Stop the old one, and start this one with its options:\n\n  demes serve --data %s --web NAME\n\n", console.Plain(dir))
+	p.Printf("Its members send what is newer when they open DeMes.\n%s", describeProtection(from.Protection()))
+	return nil
+}
+
 // describeRestored says which protection a backup brings back, and what it lacks.
 func describeRestored(from *backup.Reader) string {
 	protection := from.Protection()
@@ -233,14 +268,17 @@ func describeRestored(from *backup.Reader) string {
 	case protection == backup.Protection{}: // an earlier release has not recorded it
 		return noProtection
 	}
-	text := "\n"
+	return "\n" + describeProtection(protection) + neverRestored
+}
+
+func describeProtection(protection backup.Protection) (text string) {
 	if protection.HasPassphrase {
 		text += "The profile is locked with the passphrase of the file.\n"
 	}
 	if schedule := protection.Schedule; schedule != nil {
 		text += fmt.Sprintf("Backups go on %s into %s, with the passphrase of the file.\n", schedule.Every, console.Plain(schedule.Folder))
 	}
-	return text + neverRestored
+	return text
 }
 
 // isBackup reports whether a file is a backup with the history.

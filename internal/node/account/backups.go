@@ -55,6 +55,9 @@ func (rc *Recovery) EndBackupSchedule(context.Context) error { return rc.backups
 
 // checkBackup returns a user-facing error if this device cannot make a backup with the passphrase.
 func (rc *Recovery) checkBackup(passphrase string) error {
+	if rc.isServerBackup() {
+		return identity.CheckPassphrase(passphrase)
+	}
 	if rc.cfg.IsKeeper {
 		return demes.Problem(demes.CodeNotAllowed, "A server has no messages to back up", "Make the backup on a member's device.")
 	}
@@ -64,8 +67,15 @@ func (rc *Recovery) checkBackup(passphrase string) error {
 	return rc.cfg.Me.CheckExport(passphrase)
 }
 
+// isServerBackup reports whether a backup of this node is a copy of its data folder.
+func (rc *Recovery) isServerBackup() bool { return rc.cfg.IsKeeper && rc.cfg.CopyFolder != nil }
+
 // backupSource collects the inputs of a backup: the stores, the current list of chats and the exported account.
 func (rc *Recovery) backupSource(ctx context.Context) (backup.Source, error) {
+	if rc.isServerBackup() {
+		server := &backup.Server{Dir: rc.cfg.DataDir, Chats: len(rc.cfg.Chats.All()), Copy: rc.cfg.CopyFolder}
+		return backup.Source{Server: server, Files: rc.cfg.Blobs}, nil
+	}
 	source := backup.Source{Store: rc.cfg.Store, Files: rc.cfg.Blobs, Imports: rc.cfg.Imports, Begin: rc.cfg.Chats.BeginBackup}
 	for _, r := range rc.cfg.Chats.All() {
 		source.Chats = append(source.Chats, r.ID)

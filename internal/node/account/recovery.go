@@ -28,6 +28,7 @@ type RecoveryConfig struct {
 	IsKeeper    bool
 	IsPhone     bool
 	DataDir     string
+	CopyFolder  func(dir string) (key []byte, err error) // see backup.Server; may be nil
 	Own         devices.Account
 	Revocations *profile.Revocations
 	Store       journal.Store

@@ -1,13 +1,14 @@
 // Package backup writes and reads a person's backup: the account, and all chats with their messages and
 // files (spec/formats.md#backups).
 //
-// A backup contains none of the keys with which a device encrypts or signs. Restoring it creates a new device of
+// A person's backup contains none of the keys with which a device encrypts or signs. Restoring it creates a new device of
 // the account, which loads the chats as if they were left over from an earlier membership. A backup can therefore
 // be restored twice, or while the original device is running.
 //
 //	encryption           key.go
 //	archive format       backup.go
 //	writing, reading     write.go, restore.go, imports.go
+//	a keeper's backup    server.go
 //	scheduled backups    schedule.go, folder.go
 //	passphrase, schedule protection.go
 package backup
@@ -47,6 +48,8 @@ type account struct {
 	Settings map[storekey.Profile][]byte `json:"settings,omitempty"` // only older backups have them here
 
 	Protection Protection `json:"protection,omitzero"`
+
+	ServerKey []byte `json:"server_key,omitempty"` // in place of an account: the key of a keeper's database
 }
 
 // part is one archive entry with a portion of a chat's data.

@@ -36,7 +36,8 @@ type Reader struct {
 	plain      io.Reader
 	archive    *tar.Reader
 	draft      profile.Draft
-	account    *profile.Exported
+	account    *profile.Exported // nil in a keeper's backup
+	serverKey  []byte            // nil in a person's
 }
 
 // Open decrypts a backup with the passphrase and reads its first entry, the account.
@@ -63,16 +64,20 @@ func (r *Reader) readAccount() error {
 	}
 	var first account
 	err = r.readJSON(header, &first)
-	if first.Version > version {
+	if first.Version > serverVersion {
 		return demes.Problem(demes.CodeBadInput, "The file was saved by a newer version of DeMes", "Update DeMes, then try again.")
 	}
 	if err != nil {
 		return err
 	}
+	r.protection = first.Protection
+	if first.Version == serverVersion && len(first.ServerKey) > 0 {
+		r.serverKey = first.ServerKey
+		return nil
+	}
 	if r.account, err = profile.ReadExport(first.Account); err != nil {
 		return err
 	}
-	r.protection = first.Protection
 	if schedule := first.Protection.Schedule; schedule != nil && checkSchedule(*schedule) != nil {
 		return errors.New("a schedule that is not valid")
 	}
@@ -86,7 +91,7 @@ func (r *Reader) readAccount() error {
 
 // HasSettings reports whether the backup contains all of the user's settings. Backups from older releases lack the
 // network settings.
-func (r *Reader) HasSettings() bool { return r.account.HasSettings() }
+func (r *Reader) HasSettings() bool { return r.IsOfServer() || r.account.HasSettings() }
 
 // readJSON decodes the current archive entry, which header describes. It rejects entries larger than maxJSON.
 func (r *Reader) readJSON(header *tar.Header, into any) error {
@@ -124,6 +129,9 @@ type restorer struct {
 // Restore writes the backup into a profile; the account takes effect at the next start. The caller must ensure
 // that the profile has no chats and gains none meanwhile. On error, the changes are rolled back.
 func (r *Reader) Restore(ctx context.Context, store journal.Store, files *blob.Store) error {
+	if r.IsOfServer() {
+		return errOfServer
+	}
 	if err := errors.Join(profile.BeginRestore(store), DropUnfinished(store)); err != nil {
 		return err
 	}

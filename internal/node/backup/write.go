@@ -42,6 +42,8 @@ type Source struct {
 	// Begin returns a snapshot of a chat to back up, or nil if the chat was deleted.
 	Begin func(ctx context.Context, id demes.ChatID) (*Chat, error)
 
+	Server *Server // if set, the backup has only that, Files and Protection
+
 	Protection Protection
 }
 
@@ -133,6 +135,9 @@ func (w *writer) advance(by int) {
 // writeAll writes the account, every chat and the end marker to the archive. If a chat's log is rolled back
 // meanwhile, that chat is written again.
 func (w *writer) writeAll(ctx context.Context) error {
+	if w.Server != nil {
+		return w.writeServer(ctx)
+	}
 	if err := w.writeJSON(accountName, account{Version: version, Account: w.Account, Protection: w.Protection}); err != nil {
 		return err
 	}

@@ -108,16 +108,26 @@ func (a *Admissions) IsDropped(id demes.ChatID) bool {
 	return a.state.Load().Decided[id.String()].IsDropped
 }
 
-// Decide records that the operator has dropped a chat, or has given the server its link.
-func (a *Admissions) Decide(id demes.ChatID, isDropped bool) error {
+// Drop records that the operator has dropped a chat.
+func (a *Admissions) Drop(id demes.ChatID) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	next := a.edit()
-	if isDropped {
-		delete(next.Brought, id.String())
-		next.Links = slices.DeleteFunc(next.Links, func(l setupLink) bool { return l.Chat == id.String() })
+	delete(next.Brought, id.String())
+	next.Links = slices.DeleteFunc(next.Links, func(l setupLink) bool { return l.Chat == id.String() })
+	next.decide(id, a.now().Wall, true)
+	return a.commit(next)
+}
+
+// recordLink records a keeper's link as the earliest possible decision. Its ticket then outranks only that of a chat
+// which was brought, also if a restored server gets the link again.
+func (a *Admissions) recordLink(id demes.ChatID) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	next := a.edit()
+	if next.Decided[id.String()].At == 0 && a.IsHome(id) {
+		next.Decided[id.String()] = decision{At: 1}
 	}
-	next.decide(id, a.now().Wall, isDropped)
 	return a.commit(next)
 }
 

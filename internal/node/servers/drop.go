@@ -17,7 +17,7 @@ func (s *Service) DropChat(_ context.Context, id demes.ChatID) error {
 	if _, err := s.cfg.Chats.Find(id); err != nil {
 		return err
 	}
-	if err := s.admissions.Decide(id, true); err != nil {
+	if err := s.admissions.Drop(id); err != nil {
 		return err
 	}
 	return s.deleteDropped(id)

@@ -55,13 +55,12 @@ func (s *Service) check(ctx context.Context, v visitor, asked *wire.Holding) *wi
 		shown = nil
 	}
 	before := s.admissions.record(id)
-	isMissing := s.admissions.recall(ctx, v, id, asked.GetTag(), shown)
+	if err := s.admissions.recall(ctx, v, asked, shown); err != nil {
+		s.cfg.Log.Warn("a chat that this server has forgotten is not taken again", "chat", id.Short(), "err", err)
+	}
 	current := s.admissions.record(id)
 	isDropped := current.GetStanding() == wire.Ticket_DROPPED
-	switch {
-	case isMissing:
-		s.rejoin(ctx, v.device, id, asked)
-	case current.GetStanding() != before.GetStanding():
+	if current.GetStanding() != before.GetStanding() && s.kept.Serves(id) {
 		s.cfg.Chats.WakeAll() // the chat sends new offers
 	}
 	if !isDropped && !slices.Contains(v.chats, id) {
@@ -71,25 +70,18 @@ func (s *Service) check(ctx context.Context, v visitor, asked *wire.Holding) *wi
 	return current
 }
 
-// rejoin joins a chat whose log lists this server. Members welcome a listed keeper without an invite, so the link's
-// secret only has to be the same for each device that asks.
-func (s *Service) rejoin(ctx context.Context, from demes.DeviceID, id demes.ChatID, asked *wire.Holding) {
-	link := &wire.Link{
-		Chat: id[:], Account: asked.GetAccount(), Secret: id[:16], ServerTag: asked.GetTag(),
-		NotAfterMs: s.cfg.Now().Wall + rejoinTTL.Milliseconds(),
-	}
-	if err := s.kept.Join(ctx, from, link); err != nil {
-		s.cfg.Log.Warn("a chat that this server has forgotten cannot be joined again", "chat", id.Short(), "err", err)
-	}
-}
-
-// AdmitLink records that the operator gives this server a chat's link. That ends a drop of the chat.
+// AdmitLink records that the operator gives this server a chat's link. It refuses that of a dropped chat, because a
+// service may be given the same link at each start.
 func (s *Service) AdmitLink(text string) error {
 	link, err := wire.GetLink(text)
 	if s.cfg.Web == nil || err != nil {
 		return nil //nolint:nilerr // the join reports a bad link
 	}
-	return s.admissions.Decide(demes.ChatID(wire.HashOf(link.GetChat())), false)
+	id := demes.ChatID(wire.HashOf(link.GetChat()))
+	if s.admissions.IsDropped(id) {
+		return demes.Problem(demes.CodeNotAllowed, "This server has dropped that chat", "Give an admin of that chat a link from: demes node setup-link")
+	}
+	return s.admissions.recordLink(id)
 }
 
 // record returns a chat's ticket without its MAC. It is meaningful only for a chat that the server knows.
@@ -107,14 +99,16 @@ func (a *Admissions) record(id demes.ChatID) *wire.Ticket {
 }
 
 // recall adopts an authentic ticket, unless the operator has decided since. Without one, a visitor of a home chat
-// brings the chat. It reports whether the server lacks the chat, and may join it.
-func (a *Admissions) recall(ctx context.Context, v visitor, id demes.ChatID, tag string, shown *wire.Ticket) (isMissing bool) {
+// brings the chat. If the server lacks the chat, recall starts the join before it unlocks: bring deletes the record of a
+// chat without one, which would then count as a home chat.
+func (a *Admissions) recall(ctx context.Context, v visitor, asked *wire.Holding, shown *wire.Ticket) error {
+	id := demes.ChatID(wire.HashOf(asked.GetChat()))
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	decided, isStored := a.state.Load().Decided[id.String()], a.keeper.Has(id)
 	isNewer := shown.GetDecidedMs() > decided.At
 	if !isNewer && (isStored || decided.IsDropped) {
-		return false
+		return nil
 	}
 	next := a.edit()
 	var isAdmitted bool
@@ -122,9 +116,19 @@ func (a *Admissions) recall(ctx context.Context, v visitor, id demes.ChatID, tag
 	case shown != nil && shown.GetDecidedMs() >= decided.At:
 		isAdmitted = a.adopt(ctx, next, id, shown)
 	case v.isAtHome && decided.At == 0:
-		isAdmitted = a.bring(ctx, next, id, brought{By: v.account.String(), Tag: tag}) == ""
+		isAdmitted = a.bring(ctx, next, id, brought{By: v.account.String(), Tag: asked.GetTag()}) == ""
 	}
-	return isAdmitted && a.commit(next) == nil && !a.IsDropped(id) && !a.keeper.Serves(id)
+	if !isAdmitted {
+		return nil
+	}
+	if err := a.commit(next); err != nil || a.IsDropped(id) || a.keeper.Serves(id) {
+		return err
+	}
+	// Members welcome a keeper that their log lists without an invite. So the secret only has to be the same for each request.
+	link := &wire.Link{
+		Chat: id[:], Account: asked.GetAccount(), Secret: id[:16], ServerTag: asked.GetTag(), NotAfterMs: a.now().Wall + rejoinTTL.Milliseconds(),
+	}
+	return a.keeper.Join(ctx, v.device, link)
 }
 
 // adopt makes a ticket the record of its chat in a state. It returns false if the chat may not be brought.

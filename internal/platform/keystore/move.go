@@ -21,6 +21,9 @@ type Key struct {
 // NewKey returns the key that a KeySource has handed out for the profile in dir.
 func NewKey(dir string, secret []byte) *Key { return &Key{dir: dir, secret: secret} }
 
+// WriteFile stores the key in a key file, for a folder that has none yet.
+func (k *Key) WriteFile() error { return writeKeyFile(k.dir, k.secret) }
+
 // KeyStorage is where the key is kept.
 func (k *Key) KeyStorage() (KeyStorage, error) { return StorageOfKey(k.dir) }
 
