@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/platform/timing"
@@ -130,7 +131,10 @@ func statusWords(ctx context.Context, t *task.Task, m demes.MessageView) (sign, 
 // postingWords says what the mailbox still lacks: a message, or something that came before it.
 func postingWords(ctx context.Context, t *task.Task, m demes.MessageView) (sign, advice string) {
 	sign = wording.Status(t.Chat, m)
+	outage, remedy := t.Outage(ctx, t.Chat)
 	switch {
+	case wording.IsUnsent(m) && outage != "":
+		return sign, messageSaved + console.Plain(outage) + ". " + remedy
 	case wording.IsUnsent(m) && isMailboxDown(ctx, t):
 		return sign, messageSaved + "No server of the mailbox works, and DeMes keeps trying. To see why: demes chat mailbox"
 	case isUnposted(m):

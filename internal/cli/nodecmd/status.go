@@ -44,6 +44,7 @@ func Status(p *task.Program) *cobra.Command {
 			problems = append(problems, shortages...)
 		}
 		problems = append(problems, checkServerWarnings(list.Chats)...)
+		problems = append(problems, checkOutages(ctx, t, list.Chats)...)
 		waiting, err := client.Get[task.JoinList](ctx, t.Node, "/joins")
 		problems = append(problems, unchecked("joins", err)...)
 		problems = append(problems, checkMailedJoins(waiting.Failed)...)
@@ -114,6 +115,18 @@ func checkMailboxConsent(settings demes.NetworkSettings, list task.ChatList) []c
 	}
 	return []check{{Name: "mailbox", Detail: "Mailboxes are off on this device, so it reaches only members who are online",
 		Advice: "To agree to them: demes node network --mailboxes on"}}
+}
+
+// checkOutages returns one problem for each server that is out of reach, or one if this computer is offline.
+func checkOutages(ctx context.Context, t *task.Task, chats []demes.ChatView) (bad []check) {
+	for _, chat := range chats {
+		sign, advice := t.Outage(ctx, chat)
+		one := check{Name: "server", Detail: sign, Advice: advice}
+		if sign != "" && !slices.Contains(bad, one) {
+			bad = append(bad, one)
+		}
+	}
+	return bad
 }
 
 // checkBehind returns a problem if a chat is known to lack messages that its mailbox no longer has.

@@ -21,3 +21,11 @@ func (t *Task) WarnOfUnreachable(ctx context.Context) {
 		t.Warn(console.Plain(who), t.UnreachableAdvice(ctx, t.Chat))
 	}
 }
+
+// Outage says why a chat's server is out of reach; see wording.Outage.
+func (t *Task) Outage(ctx context.Context, chat demes.ChatView) (sign, advice string) {
+	return wording.Outage(chat, func() bool {
+		network, err := client.Get[demes.NetworkView](ctx, t.Node, "/network")
+		return err == nil && network.Reach == demes.ReachNone
+	})
+}

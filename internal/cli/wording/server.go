@@ -24,6 +24,29 @@ func LeaveServer(chat demes.ChatView, origin string) string {
 	return "demes chat mailbox off" + in
 }
 
+// Outage says why a chat's server is out of reach. Both results are empty if it is not, or the chat has none.
+// hasNoNetwork is called only if it matters.
+func Outage(chat demes.ChatView, hasNoNetwork func() bool) (sign, advice string) {
+	if chat.Mail != demes.MailUnreachable {
+		return "", ""
+	}
+	origin := ""
+	for _, m := range chat.Members {
+		if m.Server != nil && m.Server.InUse {
+			origin = m.Server.Origin
+		}
+	}
+	isTrial := strings.HasPrefix(origin, "http://") // it is on this machine, and needs no network
+	switch {
+	case origin == "":
+		return "", ""
+	case !isTrial && hasNoNetwork():
+		return "You are offline", "Connect this computer by Wi-Fi or cable. DeMes keeps trying."
+	}
+	_, host, _ := strings.Cut(origin, "://")
+	return host + " does not answer", "DeMes keeps trying. If other sites work, tell whoever runs that server."
+}
+
 // ServerKeepsList ends each question about a server.
 const ServerKeepsList = "It also keeps your list of chats, locked with your 24 words, until you withdraw that with demes account server-file off."
 

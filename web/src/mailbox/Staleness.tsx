@@ -1,6 +1,7 @@
 /** Says that chats may lack what others have written, because their mailboxes have not been read. */
 import { type ReactNode, useSyncExternalStore } from 'react'
 import type { Chat } from '../api/types'
+import { hostOf } from '../server/trust'
 import { useStore } from '../state/context'
 import { usesMailbox } from '../state/mailbox'
 import { isStaleChat, type State } from '../state/state'
@@ -18,9 +19,19 @@ function stalenessOf({ phase, mail, members, invited = [], me }: Chat): Chat['ma
   return dependsOnMail ? mail : undefined
 }
 
+const chatsWithMail = (state: State) => Object.values(state.rooms).map(({ chat }) => chat).filter((chat) => chat.phase === 'live' && usesMailbox(state, chat))
+
+const originOf = ({ members }: Chat) => members.find(({ server }) => server?.in_use === true)?.server?.origin
+
+/** The server that all chats use, if there is one. */
+function commonOrigin(state: State): string | undefined {
+  const [first, ...others] = new Set(chatsWithMail(state).map(originOf))
+  return others.length === 0 ? first : undefined
+}
+
 /** There is no connection only if no mailbox answers. A single chat with dead servers says so in its own bar. */
 function stalenessOfAll(state: State): Chat['mail'] {
-  const chats = Object.values(state.rooms).map(({ chat }) => chat).filter((chat) => chat.phase === 'live' && usesMailbox(state, chat))
+  const chats = chatsWithMail(state)
   const stale = new Set(chats.map(stalenessOf))
   if (stale.has('updating')) return 'updating'
   return stale.has('unreachable') && chats.every(({ mail }) => mail !== undefined) ? 'unreachable' : undefined
@@ -36,26 +47,35 @@ function watchNetwork(onChange: () => void): () => void {
   return () => watching.abort()
 }
 
-function useWords(reported: Chat['mail'], isFromLastScreen: boolean): string | null {
+/** Names the cause, for a mailbox that does not answer. */
+function outageWords(origin: string | undefined): string {
+  // A page that starts without a network gets no event. A trial on this machine needs no network.
+  const hasNoNetwork = hasLostNetwork || (origin?.startsWith('https:') === true && !navigator.onLine)
+  if (hasNoNetwork) return t('You are offline')
+  return origin === undefined ? t('No connection') : t('{host} does not answer', { host: hostOf({ origin }) })
+}
+
+function useWords(reported: Chat['mail'], origin: string | undefined, isFromLastScreen: boolean): string | null {
   // The node in a browser needs a timeout to notice that its sockets are dead.
   const isOffline = useSyncExternalStore(watchNetwork, () => isWebapp() && hasLostNetwork)
+  const outage = useSyncExternalStore(watchNetwork, () => outageWords(origin))
   const staleness = isOffline ? 'unreachable' : reported
   const isKnown = useStore((state) => state.connection !== 'lost')
   const isLasting = useLasting(isFromLastScreen || (isKnown && staleness !== undefined), STALE_AFTER_MS)
   if (isFromLastScreen) return t('Updating…')
   if (!isLasting) return null
-  return staleness === 'updating' ? t('Updating…') : t('No connection')
+  return staleness === 'updating' ? t('Updating…') : outage
 }
 
 const Sign = ({ words }: { words: string }) => <span className="staleness"><span className="pill-dot" aria-hidden="true" />{words}</span>
 
 /** Takes the place of its children while a chat is stale. */
 export function ChatStaleness({ chat, children }: { chat: Chat; children: ReactNode }) {
-  const words = useWords(stalenessOf(chat), useStore((state) => isStaleChat(state, chat.id)))
+  const words = useWords(stalenessOf(chat), originOf(chat), useStore((state) => isStaleChat(state, chat.id)))
   return words === null ? children : <span role="status"><Sign words={words} /></span>
 }
 
 export function ListStaleness() {
-  const words = useWords(useStore(stalenessOfAll), useStore((state) => state.isStale))
+  const words = useWords(useStore(stalenessOfAll), useStore(commonOrigin), useStore((state) => state.isStale))
   return words !== null && <span className="list-staleness" role="status"><Sign words={words} /></span>
 }

@@ -13,6 +13,7 @@ import { ANSWER_MS } from './useJoinSign'
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => {
   cleanup()
+  vi.restoreAllMocks()
   vi.useRealTimers()
 })
 
@@ -33,6 +34,37 @@ it.each<[string, Node, Chat, string]>([
   expect(container.textContent).toBe('2 members')
   pass(STALE_AFTER_MS)
   expect([...container.children].map((part) => part.textContent)).toEqual([words, words || '2 members'])
+})
+
+const servedBy = (origin: string, id = 'c1') => {
+  const server = member('server', { keeper: true, online: false, server: { keeper: 'server', origin, serves_app: true, in_use: true } })
+  return apart({ id, mail: 'unreachable', members: [...apart({}).members, server] })
+}
+
+it.each([
+  ['https://chat.example.org', true, 'chat.example.org does not answer'],
+  ['https://chat.example.org', false, 'You are offline'],
+  ['http://localhost:8080', false, 'localhost:8080 does not answer'],
+])('says why %s is out of reach if onLine is %s', (origin, isOnline, words) => {
+  vi.spyOn(navigator, 'onLine', 'get').mockReturnValue(isOnline)
+  show(<><ListStaleness /><ChatStaleness chat={servedBy(origin)}>2 members</ChatStaleness></>, IN_BROWSER, servedBy(origin))
+  pass(STALE_AFTER_MS)
+  expect(screen.getAllByRole('status').map((sign) => sign.textContent)).toEqual([words, words])
+})
+
+it('blames the server only while the network is there', () => {
+  const { container } = show(<ListStaleness />, node, servedBy('https://chat.example.org'))
+  pass(STALE_AFTER_MS)
+  act(() => void dispatchEvent(new Event('offline')))
+  expect(container.textContent).toBe('You are offline')
+  act(() => void dispatchEvent(new Event('online')))
+  expect(container.textContent).toBe('chat.example.org does not answer')
+})
+
+it('names no server in the list if several do not answer', () => {
+  const { container } = show(<ListStaleness />, IN_BROWSER, servedBy('https://a.example.org'), servedBy('https://b.example.org', 'c2'))
+  pass(STALE_AFTER_MS)
+  expect(container.textContent).toBe('No connection')
 })
 
 it('does not call the whole list disconnected for one chat’s dead servers', () => {

@@ -76,7 +76,7 @@ const FAULTS = {
   async offline({ page }, pause) {
     await tellWorker(page, 'offline')
     await page.context().setOffline(true)
-    await page.getByRole('main').getByText('No connection').waitFor()
+    await page.getByRole('main').getByText(/^(?:You are offline|No connection)$/u).waitFor() // a namespace is offline already, and gets no event
     await pause()
     await tellWorker(page, 'online')
     await page.context().setOffline(false)
