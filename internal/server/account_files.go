@@ -2,11 +2,8 @@ package server
 
 import (
 	"net/http"
-	"net/netip"
 	"sync"
 	"time"
-
-	"golang.org/x/time/rate"
 
 	"github.com/demes-chat/demes/internal/feature/accountfile"
 )
@@ -15,23 +12,20 @@ import (
 const (
 	lookupInterval = 6 * time.Second // for one address
 	lookupBurst    = 10
-	// maxLookupSources bounds the addresses that are counted. Further ones share one limit.
-	maxLookupSources = 4096
 )
 
 // accountFiles serves the look-ups of account files (spec/server.md#account-files).
 type accountFiles struct {
-	mu       sync.Mutex
-	lookup   func(locator string) ([]byte, error) // nil: the keeper does not run yet
-	limiters map[netip.Prefix]*rate.Limiter
-	sweptAt  time.Time
+	mu     sync.Mutex
+	lookup func(locator string) ([]byte, error) // nil: the keeper does not run yet
+	limits sourceLimits
 }
 
 // SetAccountFiles sets the function that returns the account file with a locator, or nil.
 func (s *Server) SetAccountFiles(lookup func(locator string) ([]byte, error)) {
 	s.accountFiles.mu.Lock()
 	defer s.accountFiles.mu.Unlock()
-	s.accountFiles.lookup, s.accountFiles.limiters = lookup, map[netip.Prefix]*rate.Limiter{}
+	s.accountFiles.lookup = lookup
 }
 
 func (a *accountFiles) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -61,22 +55,7 @@ func (a *accountFiles) admit(address string) (lookup func(string) ([]byte, error
 	if a.lookup == nil {
 		return nil, http.StatusServiceUnavailable
 	}
-	if time.Since(a.sweptAt) > lookupBurst*lookupInterval {
-		a.sweptAt = time.Now()
-		for source, limiter := range a.limiters {
-			if limiter.Tokens() >= lookupBurst {
-				delete(a.limiters, source)
-			}
-		}
-	}
-	source := networkOf(address)
-	if a.limiters[source] == nil && len(a.limiters) >= maxLookupSources {
-		source = netip.Prefix{}
-	}
-	if a.limiters[source] == nil {
-		a.limiters[source] = rate.NewLimiter(rate.Every(lookupInterval), lookupBurst)
-	}
-	if !a.limiters[source].Allow() {
+	if !a.limits.allow(address, lookupInterval, lookupBurst) {
 		return nil, http.StatusTooManyRequests
 	}
 	return a.lookup, http.StatusOK

@@ -33,7 +33,7 @@ func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// Check follows a member's way to this server, up to the first step that fails, and looks at the mailboxes' space.
+// Check follows a member's way to this server, up to the first step that fails, and looks at what it stores.
 func (s *Server) Check(ctx context.Context) (results []demes.ServerCheck) {
 	tests := []func(context.Context) demes.ServerCheck{s.checkName, s.checkPort}
 	failedOrder := s.checkOrder()
@@ -50,7 +50,7 @@ func (s *Server) Check(ctx context.Context) (results []demes.ServerCheck) {
 		}
 	}
 	leadsHere := results[len(results)-1].OK
-	results = slices.Concat(results, failedOrder, s.checkCallRelay(ctx, leadsHere))
+	results = slices.Concat(results, failedOrder, s.checkCallRelay(ctx, leadsHere), s.checkDatabase())
 	return append(results, s.checkSpace())
 }
 
@@ -185,6 +185,14 @@ func (s *Server) checkRoute(ctx context.Context) demes.ServerCheck {
 		return demes.ServerCheck{Name: "web", Detail: "WebSockets do not get through to this node", Advice: "Let the proxy pass on the headers Upgrade and Connection: see docs/server.md."}
 	}
 	return demes.ServerCheck{Name: "web", OK: true, Detail: s.opts.Origin + " leads to this node"}
+}
+
+// checkDatabase returns a problem if a write has lately failed.
+func (s *Server) checkDatabase() []demes.ServerCheck {
+	if !s.measured.Load().hasFailedWrite() {
+		return nil
+	}
+	return []demes.ServerCheck{{Name: "database", Detail: "The server could not save something in the last minutes", Advice: "Check the disk. The server's log has the reason."}}
 }
 
 func (s *Server) checkSpace() demes.ServerCheck {

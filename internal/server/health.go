@@ -1,88 +1,72 @@
 package server
 
 import (
-	"context"
+	"io"
 	"maps"
+	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
-// healthInterval is how often the space and the certificate are measured.
-const healthInterval = time.Minute
+const (
+	healthPath = "/demes/health"
+	// The rate limit of one address.
+	healthRequestInterval, healthBurst = time.Second, 30
+	// stalledAfter is the age of the last measurement at which the server counts as hung.
+	stalledAfter = 5 * maxMeasureInterval
+	// pushFailureLife is how long a failed push counts, since no later one may replace it.
+	pushFailureLife = 24 * time.Hour
+)
 
-// Keeper is the node whose space a server watches.
-type Keeper interface {
-	Storage(context.Context) (demes.StorageView, error)
-	AnnounceWarnings()
-}
-
-// health is one measurement. It is never modified.
-type health struct {
-	rooms           map[string]demes.Room // of the chats that are short of space
-	certificateEnds int64                 // in ms; 0 unless the renewal is overdue
-}
-
-// Watch keeps the warnings current until Close, and notifies the keeper of changes.
-func (s *Server) Watch(keeper Keeper) {
-	s.work.Go(func() {
-		s.updateHealth(keeper)
-		for timing.Sleep(s.ctx, healthInterval) {
-			s.updateHealth(keeper)
-		}
-	})
-}
-
-// Warnings returns what runs out for a chat. It never blocks.
-func (s *Server) Warnings(chat demes.ChatID) session.ServerWarnings {
-	last := s.health.Load()
-	return session.ServerWarnings{Room: last.rooms[chat.String()], CertificateEnds: last.certificateEnds}
-}
-
-// MailBytes returns the size of the mailboxes, by chat.
-func (s *Server) MailBytes() map[string]int64 { return s.relay.Sizes() }
-
-func (s *Server) updateHealth(keeper Keeper) {
-	next := &health{rooms: s.measureRooms(keeper), certificateEnds: s.overdueCertificateEnd()}
-	last := s.health.Swap(next)
-	if maps.Equal(last.rooms, next.rooms) && last.certificateEnds == next.certificateEnds {
+// serveHealth answers a monitor from the last measurement, and asks for a new one.
+func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Cache-Control", "no-store")
+	if !s.healthLimits.allow(r.RemoteAddr, healthRequestInterval, healthBurst) {
+		w.Header().Set("Retry-After", "1")
+		http.Error(w, http.StatusText(http.StatusTooManyRequests), http.StatusTooManyRequests)
 		return
 	}
-	if len(next.rooms) > 0 {
-		s.log.Warn("the server runs out of space; run demes node doctor", "chats", len(next.rooms))
+	faults := s.measured.Load().currentFaults()
+	timing.Wake(s.measureSoon)
+	if len(faults) > 0 {
+		http.Error(w, "failing: "+strings.Join(faults, ", "), http.StatusServiceUnavailable)
+		return
 	}
-	keeper.AnnounceWarnings()
+	_, _ = io.WriteString(w, "ok\n") // the client has left
 }
 
-func (s *Server) measureRooms(keeper Keeper) map[string]demes.Room {
-	rooms := map[string]demes.Room{}
-	storage, _ := keeper.Storage(s.ctx) // what cannot be measured causes no warning
-	for _, one := range storage.Chats() {
-		if one.Room != "" {
-			rooms[one.Chat] = one.Room
-		}
+// currentFaults returns the faults, unless the measurement is missing or too old to be trusted.
+func (m *measurement) currentFaults() []string {
+	if time.Since(m.at) > stalledAfter {
+		return []string{"node"}
 	}
-	for _, pool := range s.currentPools() {
-		switch {
-		case s.relay.IsOverQuota(pool):
-			rooms[pool.Chat] = demes.RoomFull
-		case rooms[pool.Chat] == "" && s.relay.IsNearQuota(pool):
-			rooms[pool.Chat] = demes.RoomLow
-		}
-	}
-	return rooms
+	return m.faults
 }
 
-// overdueCertificateEnd returns when the certificate ends, in ms, or 0 unless its renewal is overdue.
-func (s *Server) overdueCertificateEnd() int64 {
-	if s.certificates == nil {
-		return 0
+// faults returns the names of the doctor's checks that fail so badly that somebody has to act. It leaves out the way
+// to this server: a monitor's request tests that, and a home router may hide it from the server itself.
+func (s *Server) faults(m *measurement, storage demes.StorageView, pushes []demes.PushServiceView) []string {
+	free, err := blob.FreeSpace(s.dir)
+	lacksCertificate := s.certificates != nil && s.certificates.current.Load() == nil
+	isFull := func(chat demes.ChatStorageView) bool { return chat.Room == demes.RoomFull }
+	fails := map[string]bool{
+		"database": m.hasFailedWrite(),
+		"disk":     err == nil && free < blob.LowSpace,
+		"files":    storage.Room == demes.RoomFull || slices.ContainsFunc(storage.Chats(), isFull),
+		"mailbox":  slices.ContainsFunc(s.currentPools(), s.relay.IsOverQuota),
+		"push":     slices.ContainsFunc(pushes, failsForAll),
+		"tls":      lacksCertificate || m.certificateEnds != 0,
 	}
-	current := s.certificates.current.Load()
-	if current == nil || !s.certificates.isOverdue(current.Leaf) {
-		return 0
-	}
-	return current.Leaf.NotAfter.UnixMilli()
+	maps.DeleteFunc(fails, func(_ string, isFailing bool) bool { return !isFailing })
+	return slices.Sorted(maps.Keys(fails))
+}
+
+// failsForAll reports whether a push service has lately failed, and works for no browser.
+func failsForAll(service demes.PushServiceView) bool {
+	return service.Working == 0 && service.Failure != nil && time.Since(service.Failure.At) < pushFailureLife
 }

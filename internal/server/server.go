@@ -13,7 +13,9 @@
 //	acme.go         one order
 //	proof.go        the proof of the keeper's key
 //	site.go         the files of the browser app
-//	health.go       the warnings for admins
+//	watch.go        the periodic measurement, and the warnings for admins
+//	health.go       the answer to monitors
+//	source_limits.go the rate limits of strangers
 //	check.go        the tests of demes node doctor
 //	calls.go        the ports for calls
 //	calls_check.go  their tests
@@ -86,7 +88,9 @@ type Server struct {
 	calls        callRelay
 	certificates *certificates // nil: plain HTTP
 	instance     string        // tells Check that it has reached this process
-	health       atomic.Pointer[health]
+	measured     atomic.Pointer[measurement]
+	measureSoon  chan struct{}
+	healthLimits sourceLimits
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -96,8 +100,8 @@ type Server struct {
 // Open opens the mailboxes in a data folder. It starts the relay for calls, whose port the members are told. Nothing
 // else is served before Listen or Serve.
 func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error) {
-	s := &Server{Grants: &Grants{}, opts: opts, dir: filepath.Join(dataDir, Folder), log: log, instance: rand.Text()}
-	s.health.Store(&health{})
+	s := &Server{Grants: &Grants{}, opts: opts, dir: filepath.Join(dataDir, Folder), log: log, instance: rand.Text(), measureSoon: make(chan struct{}, 1)}
+	s.measured.Store(&measurement{})
 	s.origin, err = url.Parse(opts.Origin)
 	if err != nil {
 		return nil, err
@@ -153,6 +157,7 @@ func (s *Server) Serve(listener net.Listener, links http.Handler) {
 	routes.Handle("GET "+demes.ServerAccountPath+"{locator}", &s.accountFiles)
 	routes.Handle("GET "+pipe.Path, links)
 	routes.HandleFunc("GET "+checkPath, s.serveCheck)
+	routes.HandleFunc("GET "+healthPath, s.serveHealth)
 	if s.opts.SiteDir != "" {
 		routes.Handle("GET /", site{os.DirFS(s.opts.SiteDir)})
 	} else {

@@ -5,23 +5,26 @@
 package metrics
 
 import (
+	"context"
 	"net/http"
 	"net/http/pprof"
 	runtimemetrics "runtime/metrics"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/demes-chat/demes/internal/inspect/histogram"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/runner"
 )
 
-// Handle serves what operators and developers look at.
-func Handle(mux *http.ServeMux, stats func() runner.Stats) {
+// Handle serves what operators and developers look at. current returns nil while the profile is locked.
+func Handle(mux *http.ServeMux, current func() *node.Node) {
 	registry := prometheus.NewRegistry() // of its own: nothing else registers here
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	registry.MustRegister(statsCollector(stats))
+	registry.MustRegister(statsCollector(current))
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
 	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
@@ -31,14 +34,43 @@ func Handle(mux *http.ServeMux, stats func() runner.Stats) {
 }
 
 // statsCollector reads the node's numbers when they are asked for.
-type statsCollector func() runner.Stats
+type statsCollector func() *node.Node
 
 // Describe describes nothing, so that metrics cost nothing until somebody asks.
 func (statsCollector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect lists all metrics of DeMes. None says which chat or which device it is about.
 func (c statsCollector) Collect(out chan<- prometheus.Metric) {
-	s, m := c(), metrics(out)
+	n, m := c(), metrics(out)
+	if n == nil {
+		m.addStats(runner.Stats{})
+		return
+	}
+	stats := n.Stats()
+	m.addStats(stats)
+	if n.Describe().Keeper {
+		m.addKeeper(n, stats)
+	}
+}
+
+// addKeeper leaves out what cannot be measured, since a zero would look like a result.
+func (m metrics) addKeeper(n *node.Node, s runner.Stats) {
+	m.counter("pushes_total", "Pushes that were sent to a push service, with retries.", float64(s.Pushes))
+	m.counter("pushes_failed_total", "Pushes that failed, other than for an ended subscription.", float64(s.FailedPushes))
+	if v, err := n.Storage(context.Background()); err == nil {
+		m.gauge("disk_free_bytes", "Free space on the disk of the data folder.", float64(v.Free))
+		m.gauge("files_bytes", "Size of the chats' files.", float64(v.Used))
+		m.gauge("files_limit_bytes", "The limit of that size.", float64(v.Limit))
+		m.gauge("mailbox_bytes", "Size of the mail.", float64(v.Mailboxes))
+		m.gauge("undelivered_files", "Stored files that a reader still lacks.", float64(v.Keeper.UndeliveredFiles))
+		m.gauge("undelivered_bytes", "Size of the stored files that a reader still lacks.", float64(v.Keeper.UndeliveredBytes))
+	}
+	if v, err := n.Certificate(); err == nil && v.ValidUntil != nil {
+		m.gauge("certificate_remaining_seconds", "Time until the server's own certificate ends. A day has 86400.", time.Until(*v.ValidUntil).Seconds())
+	}
+}
+
+func (m metrics) addStats(s runner.Stats) {
 	m.gauge("chats", "Chats of this node.", float64(s.Chats))
 	m.gauge("connections", "Devices that are connected.", float64(s.Connections))
 	m.counter("messages_total", "Messages settled on this device.", float64(s.Messages))

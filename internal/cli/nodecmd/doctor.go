@@ -23,9 +23,6 @@ import (
 )
 
 const (
-	// minFreeBytes is how much free space a disk should have: a busy chat writes some
-	// megabytes a day.
-	minFreeBytes = 200 << 20
 	// maxClockSkew is how wrong the clock may be.
 	maxClockSkew = 2 * time.Minute
 	// maxNetworkPolls is how often the node is asked while its search has no result: half a minute.
@@ -332,7 +329,7 @@ func checkDisk(dir string) check {
 	switch {
 	case err != nil:
 		return check{Name: "disk", OK: true, Detail: "The free disk space is unknown: " + err.Error()}
-	case free < minFreeBytes:
+	case free < blob.LowSpace:
 		return check{Name: "disk", Detail: "Only " + humanparse.SizeText(free) + " are free", Advice: "Free some space. On a full disk DeMes cannot save messages."}
 	}
 	return check{Name: "disk", OK: true, Detail: humanparse.SizeText(free) + " are free"}

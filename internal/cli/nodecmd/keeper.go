@@ -14,7 +14,7 @@ import (
 
 const (
 	aboutShares = "The chats that you have added get equal shares of the limit, even while they are empty. Every chat may use a quarter."
-	raiseLimit  = "demes node storage shows each chat's share, and --limit raises it. Files also leave 1.1 GB of the disk free."
+	raiseLimit  = "Only undelivered files count, since the others make room. demes node storage shows each chat's share, and --limit raises it. Files also leave 1.1 GB of the disk free."
 )
 
 var roomVerdicts = map[demes.Room]string{demes.RoomLow: "Files will soon be refused", demes.RoomFull: "Files are refused"}
@@ -39,7 +39,7 @@ func checkRoom(v demes.StorageView) []check {
 		for _, one := range v.Chats() {
 			if one.Room == room {
 				detail := fmt.Sprintf("%s in chat %s, which has %s left of its share of %s. In all, %s", roomVerdicts[room], wording.Short(one.Chat),
-					humanparse.SizeText(max(one.Limit-one.Files, 0)), humanparse.SizeText(one.Limit), storageSummary(v))
+					humanparse.SizeText(max(one.Limit-one.Undelivered, 0)), humanparse.SizeText(one.Limit), storageSummary(v))
 				return []check{{Name: "files", Detail: detail, Advice: aboutShares + " " + raiseLimit}}
 			}
 		}
@@ -48,7 +48,11 @@ func checkRoom(v demes.StorageView) []check {
 }
 
 func storageSummary(v demes.StorageView) string {
-	return fmt.Sprintf("files take %s of %s, and the disk has %s free", humanparse.SizeText(v.Used), humanparse.SizeText(v.Limit), humanparse.SizeText(v.Free))
+	files := fmt.Sprintf("files take %s of %s", humanparse.SizeText(v.Used), humanparse.SizeText(v.Limit))
+	if v.Keeper != nil {
+		files += " (" + humanparse.SizeText(v.Keeper.UndeliveredBytes) + " undelivered)"
+	}
+	return files + ", and the disk has " + humanparse.SizeText(v.Free) + " free"
 }
 
 // showChatStorage lists what each chat takes on a keeper.
@@ -57,10 +61,11 @@ func showChatStorage(ctx context.Context, t *task.Task, v demes.StorageView) {
 		return
 	}
 	list, _ := client.Get[task.ChatList](ctx, t.Node, "/chats") // without it, ids stand for the names
-	rows := [][]string{{"chat", "added by", "files", "limit", "mailbox"}}
+	rows := [][]string{{"chat", "added by", "files", "undelivered", "limit", "mailbox"}}
 	for _, one := range v.Chats() {
 		by := addedBy(one, list.Chats)
-		rows = append(rows, []string{wording.Short(one.Chat), by, humanparse.SizeText(one.Files), humanparse.SizeText(one.Limit), humanparse.SizeText(one.Mailbox), roomSigns[one.Room]})
+		rows = append(rows, []string{wording.Short(one.Chat), by, humanparse.SizeText(one.Files), humanparse.SizeText(one.Undelivered),
+			humanparse.SizeText(one.Limit), humanparse.SizeText(one.Mailbox), roomSigns[one.Room]})
 	}
 	t.Printf("\n")
 	t.Table(rows)

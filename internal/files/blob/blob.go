@@ -23,6 +23,9 @@ import (
 // Folder is what the folder of files is called in a data folder.
 const Folder = "files"
 
+// LowSpace is the free disk space below which the user has to act: a busy chat writes some megabytes a day.
+const LowSpace = 200 << 20
+
 const (
 	partSuffix = ".part" // chunks are missing
 	newSuffix  = ".new"  // a file that its sender adds just now

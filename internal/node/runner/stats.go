@@ -46,6 +46,7 @@ type Stats struct {
 	StoreBytes        int64               // size of the store's files
 	Checkpoints       uint64              // of its write-ahead log, total
 
+	Pushes, FailedPushes    uint64 // of a server, total
 	SpansSent, SpansDropped uint64 // by the Exporter, total
 }
 

@@ -110,6 +110,9 @@ func (r *Relay) IsNearQuota(pool Pool) bool { return r.store.isNearlyFull(pool) 
 // Sizes returns the bytes that count against the quotas, by chat.
 func (r *Relay) Sizes() map[string]int64 { return r.store.sizes() }
 
+// FailedWrites returns how many notes the database has failed to store.
+func (r *Relay) FailedWrites() uint64 { return r.store.failures.Load() }
+
 func (r *Relay) sweepLoop() {
 	for {
 		if err := r.store.deleteExpired(r.ctx, time.Now().Unix()); err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/ncruces/go-sqlite3"
@@ -63,7 +64,8 @@ type note struct {
 
 // store keeps the notes in SQLite. They are encrypted already, so the file is not. It is safe for concurrent use.
 type store struct {
-	quota int64
+	quota    int64
+	failures atomic.Uint64 // of add, other than refusals
 
 	mu         sync.Mutex
 	db         *sqlite3.Conn
@@ -159,6 +161,7 @@ func (s *store) add(pool Pool, n note) (row int64, err error) {
 	case errors.Is(err, sqlite3.FULL), errors.Is(err, syscall.ENOSPC):
 		return 0, errDiskFull
 	case err != nil:
+		s.failures.Add(1)
 		return 0, fmt.Errorf("store a note: %w", err)
 	}
 	s.used[pool] += size

@@ -54,6 +54,7 @@ func (s *Service) send(wake push.Wake) push.Result {
 	to, began := wake.Subscription, time.Now()
 	body, _ := json.Marshal(wake.Notification) // never fails
 	err := s.cfg.Pusher.Wake(s.ctx, to.GetEndpoint(), to.GetKey(), to.GetP256Dh(), to.GetAuth(), wake.Notification.Chat, body)
+	s.pushCount.Add(1)
 	if err == nil {
 		s.lastDuration.Store(int64(min(time.Since(began), closeTimeout)))
 		return push.Result{IsAccepted: true}
@@ -63,10 +64,14 @@ func (s *Service) send(wake push.Wake) push.Result {
 		result.IsGone, result.RetryInMs = failure.IsGone(), failure.RetryIn().Milliseconds()
 	}
 	if !result.IsGone && s.ctx.Err() == nil {
+		s.failureCount.Add(1)
 		s.warn(to.GetEndpoint(), err)
 	}
 	return result
 }
+
+// PushCounts returns how many pushes were attempted, and how many have failed. An ended subscription is no failure.
+func (s *Service) PushCounts() (all, failed uint64) { return s.pushCount.Load(), s.failureCount.Load() }
 
 // warn logs a push service's failure, at most once in warnInterval. The rest of the endpoint is a secret.
 func (s *Service) warn(endpoint string, err error) {

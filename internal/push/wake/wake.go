@@ -93,8 +93,9 @@ type Service struct {
 	test     test
 	warnings map[string]*rate.Sometimes // by push service
 
-	lastDuration atomic.Int64 // of a push that was accepted, in ns
-	directory    directory
+	pushCount, failureCount atomic.Uint64
+	lastDuration            atomic.Int64 // of a push that was accepted, in ns
+	directory               directory
 }
 
 // Open loads the user's choices. If they cannot be read, nobody is woken.
