@@ -30,6 +30,9 @@ type announcer struct {
 	held, wanted ownList // only keepers receive the wanted list
 	listeners    map[demes.DeviceID]*listener
 	next         time.Time // the earliest time of the next announcement
+
+	prunedFor Chat // see pruneIfDue
+	prunedAt  time.Time
 }
 
 // versions are the version numbers of an announcer's two lists.
@@ -51,7 +54,6 @@ func (d *Drive) announceLoop() {
 	var savedAt time.Time
 	for {
 		news := d.watch()
-		d.pruneKeeperFiles()
 		d.reviewDebts()
 		d.notifyCopiesChanged()
 		if d.Keeper || d.IsShortLived || time.Since(savedAt) > saveInterval {
@@ -64,6 +66,7 @@ func (d *Drive) announceLoop() {
 			if announcers[chat] == nil {
 				announcers[chat] = &announcer{drive: d, chat: chat, listeners: map[demes.DeviceID]*listener{}}
 			}
+			announcers[chat].pruneIfDue()
 			announcers[chat].unlink(arrived)
 			announcers[chat].announceAll()
 		}

@@ -225,7 +225,7 @@ func TestOneLiarAloneDeletesNothingFromAKeeper(t *testing.T) {
 	}
 	says(all[4], true)
 	all[4].left = true
-	keeper.pruneKeeperFiles()
+	(&announcer{drive: keeper.Drive, chat: inChat}).pruneIfDue()
 	if keeper.find(file) != nil {
 		t.Error("a file is kept for somebody who has left")
 	}

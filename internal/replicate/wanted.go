@@ -134,11 +134,13 @@ func (f *file) isUnwanted(in Chat, chat demes.ChatID) bool {
 	return len(gone) >= len(want)
 }
 
-// pruneKeeperFiles deletes, on a keeper, the files of members who have left and of chats that the keeper has left.
-func (d *Drive) pruneKeeperFiles() {
-	for _, chat := range d.Network.Chats() {
-		if in := d.Network.Chat(chat); d.Keeper && in.Open {
-			d.removeUnwanted(chat, in)
-		}
+// pruneIfDue deletes, on a keeper, the files of members who have left and of a chat that the keeper has left. It looks
+// when the members have changed, and otherwise hourly.
+func (t *announcer) pruneIfDue() {
+	in := t.drive.Network.Chat(t.chat)
+	isCurrent := maps.Equal(in.Peers, t.prunedFor.Peers) && maps.Equal(in.Left, t.prunedFor.Left) && time.Since(t.prunedAt) < time.Hour
+	if t.drive.Keeper && in.Open && !isCurrent {
+		t.prunedFor, t.prunedAt = in, time.Now()
+		t.drive.removeUnwanted(t.chat, in)
 	}
 }

@@ -73,9 +73,9 @@ func (g *Grants) grant(path string) (relay.Pool, bool) {
 
 // readers returns the devices of a chat's members.
 func (g *Grants) readers(chat string) [][32]byte {
-	id, _ := demes.ParseHash(chat) // grant wrote it
+	id, _ := demes.ParseChatID(chat) // grant wrote it
 	g.mu.RLock()
-	access := g.chats[demes.ChatID(id)]
+	access := g.chats[id]
 	g.mu.RUnlock()
 	if access.Readers == nil {
 		return nil

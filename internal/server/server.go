@@ -70,6 +70,7 @@ type Options struct {
 	ACMEDirectory string // empty: Let's Encrypt's
 	SiteDir       string // the files of the browser app; empty: it is not served
 	Loopback      bool   // listen and connect only on this machine
+	PoolBytes     int64  // the quota of a chat's mail; 0: the relay's default
 	RelaysCalls   bool
 	CallPort      int // for UDP and TCP; 0: any that is free
 }
@@ -114,7 +115,8 @@ func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error)
 	}
 	file := filepath.Join(s.dir, notesFile)
 	// Any page may connect: the browser app can be at another origin, and the path is the credential.
-	s.relay, err = relay.Open(relay.Config{File: file, Grant: s.grant, Readers: s.readers, OnNote: s.pushBoxes.deliver, HasRoom: s.hasRoom, Origins: []string{"*"}, Log: log})
+	s.relay, err = relay.Open(relay.Config{File: file, Grant: s.grant, Readers: s.readers, Quota: opts.PoolBytes,
+		OnNote: s.pushBoxes.deliver, HasRoom: s.hasRoom, Origins: []string{"*"}, Log: log})
 	if err != nil {
 		return nil, &demes.Error{Code: demes.CodeInternal, Cause: err, Title: "The server's mailboxes cannot be opened",
 			Detail: fmt.Sprintf("Check the disk (%v). If the file is damaged, delete it: the members send again what has not arrived.", err)}

@@ -33,6 +33,7 @@ type ownServer struct {
 	web *server.Server
 
 	otherName string // in place of serverName
+	poolBytes int64
 
 	mu       sync.Mutex
 	listener *pipeListener
@@ -72,7 +73,7 @@ func (s *ownServer) dial(context.Context, string, string) (net.Conn, error) {
 func (s *ownServer) start() {
 	w := s.world
 	var err error
-	s.web, err = server.Open(filepath.Join(w.dir, s.name+"-web"), server.Options{Origin: "https://" + cmp.Or(s.otherName, serverName)}, w.log)
+	s.web, err = server.Open(filepath.Join(w.dir, s.name+"-web"), server.Options{Origin: "https://" + cmp.Or(s.otherName, serverName), PoolBytes: s.poolBytes}, w.log)
 	w.must(err)
 	s.server = s.web
 	s.device.start()

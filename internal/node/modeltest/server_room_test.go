@@ -44,7 +44,12 @@ func (f *family) sendFilm(r *resident, size int64) (sent film) {
 	sent.message = f.eventID(v)
 	sent.id, err = demes.ParseHash(v.Files[0].ID)
 	f.must(err)
-	if !f.waitUntil(time.Minute, func() bool { v := f.fileOf(r, sent); return v.Keepers > 0 || v.Server == demes.ServerCopyFull }) {
+	hasNoRoom := f.serverStorage().Limit < size
+	isMailed := func(v demes.FileView) bool { return hasNoRoom && size <= demes.MaxMailedInParts && v.Waits == "" }
+	if !f.waitUntil(time.Minute, func() bool {
+		v := f.fileOf(r, sent)
+		return v.Keepers > 0 || v.Server == demes.ServerCopyFull || isMailed(v)
+	}) {
 		f.fatalf("%s sees the file as %+v", r.name, f.fileOf(r, sent))
 	}
 	return sent
@@ -203,7 +208,7 @@ func TestAPhoneKeepsAnOwedFileAndAsksBeforeTheLastCopy(t *testing.T) {
 	withRoomFor(t, 0, func(f *family) {
 		sent := f.visitAndSendFilm(f.ben)
 		forced := sent.chosen()
-		forced.LastCopies = true
+		forced.Chat, forced.LastCopies = f.chat.String(), true
 		f.meet(func() { f.drop(f.ben, forced, demes.FateOwed, false) }, f.ben)
 		f.meet(func() { f.pass(time.Minute) }, f.residents...)
 		f.meet(func() {

@@ -31,7 +31,7 @@ func (o *FileOps) DropFiles(ctx context.Context, choice demes.DropFiles) (demes.
 		return result, err
 	}
 	for _, id := range ids {
-		chosen, err := o.cfg.Chats.Read(ctx, id, func(r *runner.Runner, c *chat.Chat) (chosenFiles, error) { return chooseFiles(r, c, choice) })
+		chosen, err := o.cfg.Chats.Read(ctx, id, func(r *runner.Runner, c *chat.Chat) (chosenFiles, error) { return o.chooseFiles(r, c, choice) })
 		if err != nil {
 			return result, err
 		}
@@ -53,24 +53,30 @@ func (o *FileOps) chatsOf(choice demes.DropFiles) ([]demes.ChatID, error) {
 	case choice.Chat == "":
 		return runner.IDsOf(o.cfg.Chats.Shown()), nil
 	}
-	id, _ := demes.ParseHash(choice.Chat) // what is no id is an unknown chat
-	return []demes.ChatID{demes.ChatID(id)}, nil
+	id, _ := demes.ParseChatID(choice.Chat) // what is no id is an unknown chat
+	return []demes.ChatID{id}, nil
 }
 
 // chooseFiles returns the files of a chat that a choice covers. The newest message with a file gives its age.
-func chooseFiles(r *runner.Runner, c *chat.Chat, choice demes.DropFiles) (chosenFiles, error) {
+func (o *FileOps) chooseFiles(r *runner.Runner, c *chat.Chat, choice demes.DropFiles) (chosenFiles, error) {
 	chosen := chosenFiles{views: map[string]demes.FileView{}, debts: map[replicate.Reference]replicate.Debt{}}
 	isNamed, isTooNew := map[string]bool{}, map[demes.Hash]bool{}
 	for _, id := range choice.Files {
 		isNamed[id] = true
 	}
+	covers := func(id string) bool { return len(isNamed) == 0 || isNamed[id] }
 	for _, event := range r.MessagesWithFiles() {
+		ids := r.FileIDs(event)
+		isCovered := slices.ContainsFunc(ids, func(id demes.Hash) bool { return covers(id.String()) })
+		if !isCovered || !slices.ContainsFunc(ids, o.cfg.Drive.Blobs.Has) {
+			continue
+		}
 		v, _, err := r.Messages.Find(c, event)
 		if err != nil {
 			return chosen, err
 		}
 		for _, file := range v.Files {
-			if len(isNamed) > 0 && !isNamed[file.ID] {
+			if !covers(file.ID) {
 				continue
 			}
 			chosen.views[file.ID] = file

@@ -13,6 +13,15 @@ import (
 // Only the chat's goroutine may call it.
 func (r *Runner) MessagesWithFiles() []demes.EventID { return slices.Collect(maps.Keys(r.files.known)) }
 
+// FileIDs returns the ids of a message's files, with those of its reduced copies.
+// Only the chat's goroutine may call it.
+func (r *Runner) FileIDs(message demes.EventID) (ids []demes.Hash) {
+	for _, f := range r.files.known[message] {
+		ids = append(ids, f.id)
+	}
+	return ids
+}
+
 // SharedImports returns the messages that share an import. If isComplete is false, the caller must call again.
 // Only the chat's goroutine may call it.
 func (r *Runner) SharedImports() (shared []demes.MessageView, isComplete bool, err error) {

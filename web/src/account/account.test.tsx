@@ -63,7 +63,7 @@ describe('the account', () => {
   const show = (account: Account, lock: Lock, api: object, section: 'recovery' | 'privacy' = 'recovery') => {
     const refresh = vi.fn()
     const drawn = draw(<div />)
-    withApi(drawn.session, { privacy: async () => ({ hide_times: false }), linkPreviews: async () => ({ on: false }), blocked: async () => [], backups: async () => ({}), storage: async () => ({ limit: 1, used: 0, free: 1 }), networkSettings: async () => ({ dht: true, port_mapping: true, dht_fixed: false, port_mapping_fixed: false }), ...api })
+    withApi(drawn.session, { privacy: async () => ({ hide_times: false }), linkPreviews: async () => ({ on: false }), blocked: async () => [], backups: async () => ({}), storage: { read: async () => ({ limit: 1, used: 0, free: 1 }) }, networkSettings: async () => ({ dht: true, port_mapping: true, dht_fixed: false, port_mapping_fixed: false }), ...api })
     drawn.draw(<SettingsDialog node={node} onSection={vi.fn()} account={{ account, lock, refresh }} devices={null} section={section} open onClose={() => undefined} />)
     return refresh
   }

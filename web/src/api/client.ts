@@ -42,7 +42,7 @@ export class Api {
   readonly calls = callRoutes(this.#send)
   readonly imports = importRoutes(this.#send, (route, options) => post(this.#transport, route, options))
   readonly scheduled = scheduledRoutes(this.#send)
-  readonly storage = storageRoutes(this.#send)
+  readonly storage = storageRoutes(this.#send, SLOW_TIMEOUT_MS)
   readonly wake = wakeRoutes(this.#send)
   lock = () => this.#send('get', '/lock')
   lockNow = () => this.#send('post', '/lock', { body: {}, timeoutMs: SLOW_TIMEOUT_MS })

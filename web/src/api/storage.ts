@@ -2,10 +2,10 @@
 import type { Send } from './request'
 import type { DropFiles } from './types'
 
-export function storageRoutes(send: Send) {
+export function storageRoutes(send: Send, slowTimeoutMs: number) {
   return {
     read: () => send('get', '/storage'),
     setLimit: (limit: number) => send('patch', '/storage', { body: { limit } }),
-    drop: (body: DropFiles) => send('post', '/storage/drop', { body }),
+    drop: (body: DropFiles) => send('post', '/storage/drop', { body, timeoutMs: slowTimeoutMs }),
   }
 }

@@ -62,7 +62,7 @@ function Steps({ choice, onClose }: { choice: DropFiles; onClose: () => void }) 
   const isSecondStep = freed !== null && last.length > 0
   return (
     <>
-      <div role="status">
+      <div role="status" className="stack-small">
         {busy && <progress aria-label={t('Make room')} />}
         {freed !== null && freed > 0 && <p>{t('{size} were freed.', { size: sizeText(freed) })}</p>}
         {result?.files.length === 0 && <p>{t('No such files are on this device.')}</p>}
@@ -87,7 +87,7 @@ function ByAge({ onClose }: { onClose: () => void }) {
   const id = useId()
   const choose = (next: number) => setAge({ days: next, choice: olderThan(next) })
   return (
-    <>
+    <div className="stack">
       <div className="field">
         <label htmlFor={id}>{t('Files older than')}</label>
         <select id={id} className="input" value={days} onChange={(event) => choose(Number(event.target.value))}>
@@ -95,7 +95,7 @@ function ByAge({ onClose }: { onClose: () => void }) {
         </select>
       </div>
       <Steps key={days} choice={choice} onClose={onClose} />
-    </>
+    </div>
   )
 }
 
