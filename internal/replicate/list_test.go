@@ -35,6 +35,7 @@ func (l *listing) tell(others ...*member) int64 {
 	l.g.t.Helper()
 	before := l.g.asked.Load()
 	l.teller.next = time.Time{}
+	l.teller.unlink(l.drainArrived())
 	l.teller.announceAll()
 	for _, m := range others {
 		l.g.until("the lists are the same", func() bool {
