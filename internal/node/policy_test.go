@@ -275,7 +275,7 @@ func TestTheGateIsTriedWithEveryKind(t *testing.T) {
 			"offer vacancy " + // count only in a letter; package featuretest tries them from a blocked person
 			"account_sync " + // counts only in a letter from another device of the user
 			"ways " + // counts only in a letter, and has only addresses
-			"server " + // counts only from a keeper, which is nobody whom the policy concerns
+			"server recheck " + // count only from a keeper, which is nobody whom the policy concerns
 			"hint", // counts only in very large chats, and is tried there
 		"BoardChange": "history", // only in stored logs, and repeated as an event of the kind history
 		// They change the state, which must be the same for all members; or they have a content.
