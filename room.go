@@ -23,7 +23,7 @@ const (
 
 // DroppedFiles is the result of DropFiles.
 type DroppedFiles struct {
-	Files []DroppedFile `json:"files" doc:"The chosen files that were on this device."`
+	Files []DroppedFile `json:"files" doc:"The chosen files that were on this device, the largest first."`
 	Freed int64         `json:"freed" doc:"In bytes."`
 }
 

@@ -180,6 +180,8 @@ func (t *announcer) updateLists() {
 		}
 		t.wanted.change(id, wantedValue(uint64(f.size), f.day))
 		switch {
+		case f.isDropping: // a peer may have been told already
+			t.held.change(id, isDropped)
 		case d.Blobs.Has(id):
 			t.held.change(id, isStored)
 		case f.isDropped:

@@ -3238,7 +3238,7 @@ export interface components {
             size: number;
         };
         DroppedFiles: {
-            /** @description The chosen files that were on this device. */
+            /** @description The chosen files that were on this device, the largest first. */
             files: components["schemas"]["DroppedFile"][];
             /**
              * Format: int64

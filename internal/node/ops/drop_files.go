@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -36,10 +37,13 @@ func (o *FileOps) DropFiles(ctx context.Context, choice demes.DropFiles) (demes.
 			return result, err
 		}
 		outcomes := o.cfg.Drive.Release(ctx, replicate.Release{Chat: id, Files: chosen.debts, LastCopies: choice.LastCopies, IsDryRun: choice.DryRun})
-		for _, key := range slices.Sorted(maps.Keys(chosen.views)) {
-			o.addResult(&result, id, chosen.views[key], outcomes)
+		for _, file := range chosen.views {
+			o.addResult(&result, id, file, outcomes)
 		}
 	}
+	slices.SortFunc(result.Files, func(a, b demes.DroppedFile) int {
+		return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+	})
 	return result, nil
 }
 

@@ -22,7 +22,7 @@ const counted = (files: readonly DroppedFile[]) => ({ n: files.length, size: siz
 const olderThan = (days: number): DropFiles => ({ before: new Date(Date.now() - days * DAY_S * 1000).toISOString() })
 
 function Names({ files }: { files: readonly DroppedFile[] }) {
-  const largest = files.toSorted((a, b) => b.size - a.size).slice(0, NAMED)
+  const largest = files.slice(0, NAMED)
   return (
     <ul className="hint">
       {largest.map(({ chat, id, name }) => <li key={chat + id}><bdi>{harmlessFileName(name)}</bdi></li>)}
