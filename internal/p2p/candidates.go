@@ -220,7 +220,7 @@ func (p *pair) dialDirect(ctx context.Context) {
 // relayAddressesFor returns up to maxRelayRoutes addresses at which to dial a peer through a relay. It builds them
 // from the directly connected members that offer relaying, whether or not the peer is known to use those relays.
 func (t *Transport) relayAddressesFor(to *pair) (out []ma.Multiaddr) {
-	for _, p := range t.allPairs() {
+	for _, p := range t.connectedPairs() {
 		if len(out) == maxRelayRoutes {
 			break
 		}

@@ -119,3 +119,15 @@ func (t *Transport) allPairs() []*pair {
 	defer t.mu.Unlock()
 	return slices.AppendSeq(make([]*pair, 0, len(t.pairs)), maps.Values(t.pairs))
 }
+
+// connectedPairs returns the pairs that have a connection. Its cost does not depend on the others, of which a server
+// has thousands, each with its own dials.
+func (t *Transport) connectedPairs() (pairs []*pair) {
+	for _, id := range t.swarm.Peers() {
+		device, _ := libhost.DeviceOf(id) // the zero id has no pair
+		if p := t.pairOf(device); p != nil {
+			pairs = append(pairs, p)
+		}
+	}
+	return pairs
+}
