@@ -36,7 +36,7 @@ func familyLoad(b *bench) string {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	g := b.group()
-	server := b.startServer(ctx, g.Folder(0))
+	server := b.startServer(ctx, g.Folder(0), b.freeAddress())
 	defer func() { cancel(); _ = server.Wait() }()
 	var all []browser
 	defer func() {
@@ -78,7 +78,20 @@ func openBrowser(g *group.Group, number int) browser {
 
 // foundFamily founds a chat by a setup link. It returns how long each guest takes to join while only the admin is linked.
 func (b *bench) foundFamily(ctx context.Context, people []browser) (id string, took times) {
-	admin, g := people[0], people[0].group
+	id, link := b.foundHomeChat(ctx, people[0], len(people)-1)
+	for _, guest := range people[1:] {
+		began := time.Now()
+		guest.must("POST", "/joins", map[string]string{"link": link}, nil)
+		guest.group.Until(familyTimeout, "a guest", func() error { return guest.call("GET", "/chats/"+id, nil, nil) })
+		took = append(took, time.Since(began))
+		guest.SetHidden(true)
+	}
+	return id, took
+}
+
+// foundHomeChat founds a chat by a setup link, and returns an invite link for some guests.
+func (b *bench) foundHomeChat(ctx context.Context, admin browser, guests int) (id, inviteLink string) {
+	g := admin.group
 	var link []byte
 	g.Until(familyTimeout, "a setup link", func() (err error) {
 		link, err = exec.CommandContext(ctx, b.binary, "node", "setup-link", "--data", g.Folder(0)).Output()
@@ -89,15 +102,8 @@ func (b *bench) foundFamily(ctx context.Context, people []browser) (id string, t
 	admin.must("POST", "/chats", map[string]string{"title": "Family"}, &chat)
 	admin.must("POST", "/chats/"+chat.ID+"/server-request", map[string]string{"link": string(link)}, nil)
 	admin.awaitLinks(chat.ID, 1)
-	admin.must("POST", "/chats/"+chat.ID+"/invites", struct{}{}, &invite)
-	for _, guest := range people[1:] {
-		began := time.Now()
-		guest.must("POST", "/joins", map[string]string{"link": invite.Link}, nil)
-		g.Until(familyTimeout, "a guest", func() error { return guest.call("GET", "/chats/"+chat.ID, nil, nil) })
-		took = append(took, time.Since(began))
-		guest.SetHidden(true)
-	}
-	return chat.ID, took
+	admin.must("POST", "/chats/"+chat.ID+"/invites", map[string]int{"uses": guests}, &invite)
+	return chat.ID, invite.Link
 }
 
 // startChats gives a family its further chats, each of two people and with a text.

@@ -91,6 +91,7 @@ var measurements = []measurement{
 	{"export", fmt.Sprintf("memory for exporting %d messages", exportMessages), "≤ 150 MB", exportAll},
 	{"server", "a server with 32 chats and 200 readers, at 10,000 and 100,000 notes", "≤ 256 MB; a query ≤ 2 times", serverLoad},
 	{"family", "a server with 300 chats and 60 linked browsers", "a guest ≤ 5 s; ≤ 400 MB", familyLoad},
+	{"groups", "a server with 10 and with 100 groups of 20 phones", "≤ 10 times", groupsLoad},
 	{"past", fmt.Sprintf("processor time for an imported past of %d messages, against %d", longPast, shortPast), "≤ 12 times, < 250 MB", importedPast},
 	{"disk", fmt.Sprintf("disk per message, %d messages", diskMessages), "–", disk},
 	{"folder", "importing a folder of 5 GB", "< 250 MB", importedFolder},

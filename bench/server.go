@@ -30,7 +30,7 @@ func serverLoad(b *bench) string {
 	defer cancel()
 	g := b.group()
 	admin := g.Add("--local-mailboxes")
-	server := b.startServer(ctx, g.Folder(1))
+	server := b.startServer(ctx, g.Folder(1), b.freeAddress())
 	defer func() { cancel(); _ = server.Wait() }()
 	var urls []string
 	var writers []relayClient
@@ -60,13 +60,16 @@ func serverLoad(b *bench) string {
 	return fmt.Sprintf("%s; peak %.0f MB", strings.Join(results, "; "), b.record("peak, MB", b.memoryMB(server.Process.Pid, "VmHWM:")))
 }
 
-func (b *bench) startServer(ctx context.Context, dir string) *exec.Cmd {
+func (b *bench) freeAddress() string {
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		b.Fatalf("find a port: %v", err)
 	}
 	_ = free.Close()
-	at := free.Addr().String()
+	return free.Addr().String()
+}
+
+func (b *bench) startServer(ctx context.Context, dir, at string) *exec.Cmd {
 	// As behind a proxy: otherwise it limits the connections from one address.
 	server := exec.CommandContext(ctx, b.binary, "serve", "--loopback", "--data", dir, "--web", "http://"+at, "--web-listen", at)
 	server.Env = append(os.Environ(), "DEMES_KEYCHAIN=off")
