@@ -350,3 +350,22 @@ func TestAGuestWhoQuitsAtOnceRemembersThatTheRequestWasInTime(t *testing.T) {
 		})
 	})
 }
+
+// Adding people by name, or starting a club anew, makes an invite for each.
+func TestTheOldestOfAHundredInvitesWorksByMail(t *testing.T) {
+	longtest.Only(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.founder("Ann"), w.offline("Bo")
+		var oldest string
+		w.visit(ann, func() {
+			oldest = w.invite(ann, 1)
+			for range 99 {
+				time.Sleep(time.Second)
+				w.invite(ann, 1)
+			}
+		})
+		w.visit(bo, func() { w.join(bo, oldest) })
+		w.visit(ann, w.says(ann, "Hello"))
+		w.visit(bo, w.hasChats(bo, 1))
+	})
+}

@@ -24,8 +24,8 @@ import (
 
 const (
 	// maxInvites bounds the boxes of invites that a device reads for one chat: the newest of its own, and as many of
-	// other members.
-	maxInvites = 16
+	// other members. A group that starts anew has one for each of up to that many people.
+	maxInvites = 200
 	// maxJoinReaders is the number of devices up to which all members read join requests. In a larger chat only the
 	// council does, and an invite's maker.
 	maxJoinReaders = 16
@@ -181,10 +181,9 @@ func (b *Boxes) watchInvite(one invite) {
 		}
 		return
 	}
-	isCrowdedOut := b.countLater(one) >= maxInvites
 	decidesOnGuests := one.Lasting && b.roster.HasAdminRights(b.facts.Self(), 0)
 	isLeftToOthers := one.Foreign && !b.ReadsAll() && !decidesOnGuests
-	if b.isTooOld(one) || isCrowdedOut || isLeftToOthers {
+	if b.isTooOld(one) || b.isCrowdedOut(one) || isLeftToOthers {
 		return
 	}
 	at, _ := slices.BinarySearchFunc(b.stored.Invites, one, compareInvites)
@@ -198,13 +197,17 @@ func (b *Boxes) isTooOld(i invite) bool { return i.NotAfter+wire.InviteBoxMs < b
 // evictInvites stops reading the boxes of invites that expired long ago, or exceed maxInvites, unless a guest waits there.
 func (b *Boxes) evictInvites() {
 	rest := slices.DeleteFunc(slices.Clone(b.stored.Invites), func(i invite) bool {
-		return !b.hasRequest(i) && (b.isTooOld(i) || b.countLater(i) >= maxInvites)
+		return !b.hasRequest(i) && (b.isTooOld(i) || b.isCrowdedOut(i))
 	})
 	if len(rest) != len(b.stored.Invites) {
 		b.stored.Invites = rest
 		b.owner.Persist()
 		b.owner.Replan()
 	}
+}
+
+func (b *Boxes) isCrowdedOut(i invite) bool {
+	return len(b.stored.Invites) >= maxInvites && b.countLater(i) >= maxInvites
 }
 
 // countLater returns how many watched invites expire after the given one. Own and foreign invites count separately,
