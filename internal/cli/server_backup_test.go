@@ -87,3 +87,21 @@ func TestTheOperatorDropsAChat(t *testing.T) {
 	awaitOutput(t, s.ann, "status", "has dropped")
 	containsAll(t, s.run(s.ann, "chat server", ""), "has dropped this chat", "Your messages stay")
 }
+
+func TestAMemberMakesRoom(t *testing.T) {
+	longtest.Only(t)
+	s, file := newServedChat(t), filepath.Join(t.TempDir(), "notes.txt")
+	if err := os.WriteFile(file, []byte("content"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s.run(s.ann, "send --file "+file, "")
+	awaitOutput(t, s.ann, "file list", "+ 1 server")
+	containsAll(t, s.run(s.dir, "node make-room --older-than 1d", ""), "makes room by itself", "exit 1")
+	containsAll(t, s.run(s.ann, "node make-room --older-than 3m", ""), "minutes or months", "exit 2")
+	containsAll(t, s.run(s.ann, "node make-room --older-than 3months", ""), "has no file")
+	containsAll(t, s.run(s.ann, "file drop notes.txt", ""), "dropped; it can be fetched again")
+	containsAll(t, s.run(s.ann, "file save notes.txt -o -", ""), "content")
+	s.run(s.dir, "node stop", "")
+	containsAll(t, s.run(s.ann, "file drop notes.txt", ""), "stays: it may be the last copy", "--last-copies")
+	containsAll(t, s.run(s.ann, "file drop notes.txt --last-copies", ""), "it may have been the last copy")
+}

@@ -103,11 +103,11 @@ func (m driveStore) SaveFileState(chat demes.ChatID, known []byte) error {
 	return m.SetValue(replicate.StateValue.Of(chat), known)
 }
 
-// SentAt returns the time of a message, or the zero time if that is not stored.
+// SentAt returns the later of a message's own time and its log time, or the zero time if it is not stored.
 func (m driveStore) SentAt(message replicate.Message) time.Time {
 	entry, isStored, _ := m.Event(message.Chat, message.Event)
 	if !isStored {
 		return time.Time{}
 	}
-	return time.UnixMilli(entry.Event.SentAt)
+	return time.UnixMilli(max(entry.Event.SentAt, entry.LogMs))
 }

@@ -9,29 +9,23 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// A day counts the days since 1970, in UTC.
-type day uint32
+// A stamp is a Unix time in seconds, rounded up.
+type stamp uint32
 
-const (
-	dayLength = 24 * time.Hour
-	// keptListed is how many files stay listed when a chat has more than maxListed.
-	keptListed = maxListed * 9 / 10
-)
+// keptListed is how many files stay listed when a chat has more than maxListed.
+const keptListed = maxListed * 9 / 10
 
-func dayOf(t time.Time) day { return day(max(1, t.Unix()/int64(dayLength.Seconds()))) }
-
-// end returns the first instant after the day.
-func (d day) end() time.Time { return time.Unix((int64(d)+1)*int64(dayLength.Seconds()), 0) }
+func stampOf(t time.Time) stamp { return stamp(max(0, t.Unix()) + 1) }
 
 // sentAt returns the latest time at which a keeper's file can have been sent.
 func (f *file) sentAt() time.Time {
-	if f.day != 0 && f.day.end().Before(f.since) {
-		return f.day.end()
+	if named := time.Unix(int64(f.stamp), 0); f.stamp != 0 && named.Before(f.since) {
+		return named
 	}
 	return f.since
 }
 
-// dateFiles looks up the days of a chat's new files in the store. A keeper has them from the members.
+// dateFiles looks up the times of a chat's new files in the store. A keeper has them from the members.
 func (d *Drive) dateFiles(chat demes.ChatID) {
 	if d.Keeper {
 		return
@@ -39,26 +33,26 @@ func (d *Drive) dateFiles(chat demes.ChatID) {
 	undated := map[*file][]Message{}
 	d.mu.Lock()
 	for _, f := range d.filesOf(chat) {
-		if f.day == 0 {
+		if f.stamp == 0 {
 			undated[f] = slices.Collect(maps.Keys(f.sent))
 		}
 	}
 	d.mu.Unlock()
 	for f, messages := range undated {
-		newest := d.newestDay(messages)
+		newest := d.newestStamp(messages)
 		d.mu.Lock()
-		f.day, d.unsaved[chat] = newest, true
+		f.stamp, d.unsaved[chat] = newest, true
 		d.mu.Unlock()
 	}
 }
 
-// newestDay returns the day of the newest message. One that is not stored yet, or is dated ahead, is of today.
-func (d *Drive) newestDay(messages []Message) (newest day) {
+// newestStamp returns the time of the newest message. One that is not stored yet, or is dated ahead, is of now.
+func (d *Drive) newestStamp(messages []Message) (newest stamp) {
 	now := time.Now()
 	for _, m := range messages {
-		newest = max(newest, dayOf(cmp.Or(d.Store.SentAt(m), now)))
+		newest = max(newest, stampOf(cmp.Or(d.Store.SentAt(m), now)))
 	}
-	return min(newest, dayOf(now))
+	return min(newest, stampOf(now))
 }
 
 // retireOldest takes a chat's oldest files out of its lists once those are full, so that a new file is always
@@ -69,7 +63,7 @@ func (d *Drive) retireOldest(chat demes.ChatID) {
 	}
 	var listed []*file
 	for _, f := range d.filesOf(chat) {
-		if !f.isRetired && (f.day != 0 || d.Keeper) {
+		if !f.isRetired && (f.stamp != 0 || d.Keeper) {
 			listed = append(listed, f)
 		}
 	}
@@ -77,7 +71,7 @@ func (d *Drive) retireOldest(chat demes.ChatID) {
 		return
 	}
 	slices.SortFunc(listed, func(a, b *file) int { // all devices choose alike
-		return cmp.Or(cmp.Compare(b.day, a.day), slices.Compare(a.id[:], b.id[:]))
+		return cmp.Or(cmp.Compare(b.stamp, a.stamp), slices.Compare(a.id[:], b.id[:]))
 	})
 	for _, f := range listed[keptListed:] {
 		f.isRetired = true

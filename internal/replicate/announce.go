@@ -175,10 +175,10 @@ func (t *announcer) updateLists() {
 		}
 	}
 	for id, f := range d.filesOf(t.chat) {
-		if f.isRetired || f.day == 0 && !d.Keeper { // the next update has its day
+		if f.isRetired || f.stamp == 0 && !d.Keeper { // the next update has its time
 			continue
 		}
-		t.wanted.change(id, wantedValue(uint64(f.size), f.day))
+		t.wanted.change(id, wantedValue(uint64(f.size), f.stamp))
 		switch {
 		case f.isDropping: // a peer may have been told already
 			t.held.change(id, isDropped)

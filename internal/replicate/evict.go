@@ -37,7 +37,7 @@ func (d *Drive) needOf(f *file, chats map[demes.ChatID]Chat) need {
 			switch by := (source{device, chat}); {
 			case peer.Keeper:
 			case !d.holds(by, f.id):
-				isLacked = isLacked || peer.mayRead(f) && !f.doneWith[by]
+				isLacked = isLacked || peer.mayRead(f, by) && !f.doneWith[by]
 			case peer.IsBrowser:
 				held = min(held, heldByBrowsers)
 			default:
@@ -55,10 +55,11 @@ func (d *Drive) needOf(f *file, chats map[demes.ChatID]Chat) need {
 	return held
 }
 
-// mayRead reports whether a member may read the message of a keeper's file: it was there, or has got the history.
-func (p Peer) mayRead(f *file) bool {
-	hasHistory := p.ReadsFrom < p.Since
-	return p.ReadsFrom != 0 && (hasHistory || p.JoinedMs <= f.sentAt().UnixMilli())
+// mayRead reports whether a member may read the message of a keeper's file: it has named it, has got the history, or
+// was there.
+func (p Peer) mayRead(f *file, as source) bool {
+	hasNamed, hasHistory := f.sent[Message{as.chat, demes.EventID{Device: as.device}}], p.ReadsFrom < p.Since
+	return p.ReadsFrom != 0 && (hasNamed || hasHistory || p.JoinedMs <= f.sentAt().UnixMilli())
 }
 
 // recordRequest makes a keeper fetch a dropped file again for the member who asks for it.

@@ -33,16 +33,16 @@ func newShelf(t *testing.T, total int64) *shelf {
 }
 
 // name makes the keeper hear of a file today, whose message is some days old.
-func (s *shelf) name(chat byte, id demes.Hash, size int64, age day, holders ...demes.DeviceID) *file {
+func (s *shelf) name(chat byte, id demes.Hash, size int64, age int, holders ...demes.DeviceID) *file {
 	s.addWanted(Message{Chat: demes.ChatID{chat}, Event: demes.EventID{Device: browser}}, id, size)
 	for _, device := range holders {
 		s.holdingOf(source{device, demes.ChatID{chat}}).held.set(id, isStored)
 	}
-	s.files[id].day = dayOf(time.Now()) - age
+	s.files[id].stamp = stampOf(time.Now().AddDate(0, 0, -age))
 	return s.files[id]
 }
 
-func (s *shelf) store(chat byte, age day, holders ...demes.DeviceID) *file {
+func (s *shelf) store(chat byte, age int, holders ...demes.DeviceID) *file {
 	id, size, err := s.Blobs.Add(bytes.NewReader(make([]byte, 100)), chunks.Key{byte(len(s.files))}, 100)
 	if err != nil {
 		s.t.Fatal(err)

@@ -25,11 +25,11 @@ const (
 	isDropped
 )
 
-// sizeBits is how many bits of a value in a list of wanted files have the size. The others have the day.
-const sizeBits = 40
+// sizeBits is how many bits of a value in a list of wanted files have the size. The others have the time.
+const sizeBits = 32
 
 // wantedValue returns the value of a file in a list of wanted files.
-func wantedValue(size uint64, sent day) uint64 { return uint64(sent)<<sizeBits + size + 1 }
+func wantedValue(size uint64, sent stamp) uint64 { return uint64(sent)<<sizeBits + size + 1 }
 
 // list maps file ids to values, and maintains a checksum by which two devices compare their copies of it. The zero
 // list is empty.
@@ -94,7 +94,7 @@ func (l *list) asHeld() *wire.FilesHeld {
 func (l *list) asWanted() *wire.FilesWanted {
 	out := &wire.FilesWanted{}
 	for id, value := range l.rows {
-		out.Files = append(out.Files, &wire.FileWanted{Id: id[:], Size: (value - 1) % (1 << sizeBits), Day: uint32(value >> sizeBits)})
+		out.Files = append(out.Files, &wire.FileWanted{Id: id[:], Size: (value - 1) % (1 << sizeBits), SentS: uint32(value >> sizeBits)})
 	}
 	return out
 }

@@ -59,14 +59,15 @@ func (d *Drive) Release(ctx context.Context, r Release) map[demes.Hash]Outcome {
 // a dry run, it takes each connected holder's confirmation for granted.
 func (d *Drive) markReleased(in Chat, r Release) (outcomes map[demes.Hash]Outcome, marked map[demes.Hash]*file) {
 	outcomes, marked = map[demes.Hash]Outcome{}, map[demes.Hash]*file{}
+	pinned := idSet{}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for ref, debt := range r.Files {
 		f := d.files[ref.File]
-		isOfAnotherCall := f != nil && f.isDropping && marked[f.id] == nil
-		if f == nil || isOfAnotherCall || !d.Blobs.Has(f.id) {
+		if f == nil || f.isDropping || !d.Blobs.Has(f.id) {
 			continue
 		}
+		isAwaited := time.Now().Before(debt.Until) && d.isLacked(in, ref.Message, f, debt)
 		isPinned := d.isPinned(in, r.Chat, f)
 		outcome := LastCopy
 		switch {
@@ -74,12 +75,15 @@ func (d *Drive) markReleased(in Chat, r Release) (outcomes map[demes.Hash]Outcom
 			outcome = Owed
 		case r.IsDryRun && d.hasSource(in, r.Chat, f.id):
 			outcome = Elsewhere
-		case time.Now().Before(debt.Until) && d.isLacked(in, ref.Message, f, debt) && !d.isPassedOn(in, ref.Message, f):
+		case isAwaited && (d.countCopies(in, r.Chat, f.id).Members == 1 || !d.isPassedOn(in, ref.Message, f)):
 			outcome = Owed
 		}
 		outcomes[f.id] = max(outcomes[f.id], outcome)
-		if !isPinned && !r.IsDryRun {
-			f.isDropping, marked[f.id] = true, f
+		pinned[f.id] = pinned[f.id] || isPinned
+	}
+	for id := range outcomes {
+		if !pinned[id] && !r.IsDryRun {
+			d.files[id].isDropping, marked[id] = true, d.files[id]
 		}
 	}
 	return outcomes, marked
@@ -153,12 +157,12 @@ func (d *Drive) requestHeld(ctx context.Context, of source, ids []demes.Hash) (i
 
 // confirmHeld returns which of the files that a peer is about to drop stay here, and persists that the peer lacks them.
 func (d *Drive) confirmHeld(by source, ids [][]byte) *wire.FilesHeld {
-	answer := &wire.FilesHeld{}
+	in, answer := d.Network.Chat(by.chat), &wire.FilesHeld{}
 	d.mu.Lock()
 	for _, raw := range ids {
 		f := d.files[wire.HashOf(raw)]
 		isShown := f != nil && f.isIn(by.chat) && !d.isHidden(f)
-		if !isShown || f.isDropping || !d.Blobs.Has(f.id) {
+		if !isShown || f.isDropping || !d.Blobs.Has(f.id) || d.Keeper && d.dependsOn(by, in, f) {
 			continue
 		}
 		answer.Files = append(answer.Files, raw)
@@ -171,6 +175,21 @@ func (d *Drive) confirmHeld(by source, ids [][]byte) *wire.FilesHeld {
 	d.mu.Unlock()
 	d.SaveState()
 	return answer
+}
+
+// dependsOn reports whether a reader waits for a keeper's file, and no other member than a given one holds it. That
+// member keeps its copy, because the keeper may be restored without the file. d.mu must be held.
+func (d *Drive) dependsOn(holder source, in Chat, f *file) (isLacked bool) {
+	for device, peer := range in.Peers {
+		switch by := (source{device, holder.chat}); {
+		case peer.Keeper || by == holder:
+		case d.holds(by, f.id):
+			return false
+		default:
+			isLacked = isLacked || peer.mayRead(f, by) && !f.doneWith[by]
+		}
+	}
+	return isLacked && time.Since(f.sentAt()) < MaxDebtAge
 }
 
 // finishDrop deletes files that are marked as dropping.

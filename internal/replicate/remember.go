@@ -66,7 +66,7 @@ func (d *Drive) snapshot(chat demes.ChatID) *wire.FilesKnown {
 		}
 	}
 	for id, f := range d.filesOf(chat) {
-		one := &wire.FileKnown{Id: slices.Clone(id[:]), Dropped: f.isDropped, Day: uint32(f.day)}
+		one := &wire.FileKnown{Id: slices.Clone(id[:]), Dropped: f.isDropped, SentS: uint32(f.stamp)}
 		for _, by := range others {
 			if d.hasHeld(by, id) {
 				one.Held = append(one.Held, number(by.device))
@@ -132,7 +132,7 @@ func (d *Drive) restore(chat demes.ChatID, known *wire.FilesKnown) {
 			continue
 		}
 		d.files[id].isDropped = f.GetDropped() && !d.Blobs.Has(id)
-		d.files[id].day = max(d.files[id].day, day(f.GetDay()))
+		d.files[id].stamp = max(d.files[id].stamp, stamp(f.GetSentS()))
 		for m := range d.files[id].sent {
 			delete(d.holdingOf(source{m.Event.Device, chat}).assumed, id)
 		}

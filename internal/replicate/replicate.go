@@ -158,7 +158,7 @@ type file struct {
 	isDropped        bool                    // to make room; it is fetched again only on request
 	isDropping       bool                    // it is about to be, so no peer may rely on this copy
 	requests         map[source]time.Time    // for a file that this keeper has dropped
-	day              day                     // of its newest message; 0: not known yet
+	stamp            stamp                   // of its newest message; 0: not known yet
 	isRetired        bool                    // it is too old for the lists
 	shown            map[demes.ChatID]Copies // what Copies returned last
 	badPeers         map[demes.DeviceID]bool // they sent altered chunks of it
@@ -229,7 +229,7 @@ func (d *Drive) Add(m Message, id demes.Hash, size int64) {
 	defer d.mu.Unlock()
 	isNew := d.addReference(m, id, size)
 	if isNew && d.started {
-		d.files[id].day, d.files[id].isRetired = 0, false // it may be forwarded
+		d.files[id].stamp, d.files[id].isRetired = 0, false // it may be forwarded
 	}
 	if isNew && m.Event.Device != d.Self {
 		d.holdingOf(source{m.Event.Device, m.Chat}).assumed[id] = true // until it announces its list

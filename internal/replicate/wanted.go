@@ -38,14 +38,14 @@ func (d *Drive) recordWanted(chat demes.ChatID, from demes.DeviceID, wanted *wir
 	wants, said := idSet{}, list{}
 	for _, w := range wanted.GetFiles()[:min(len(wanted.GetFiles()), maxListed)] {
 		id, size := wire.HashOf(w.GetId()), w.GetSize()
-		said.set(id, wantedValue(size, day(w.GetDay())))
+		said.set(id, wantedValue(size, stamp(w.GetSentS())))
 		if d.files[id] == nil {
 			room--
 		}
 		if size <= chunks.MaxFile && (d.files[id] != nil || room >= 0) {
 			wants[id] = true
 			d.addWanted(m, id, int64(size))
-			d.files[id].day = max(d.files[id].day, day(w.GetDay())) // so one member cannot make it look old
+			d.files[id].stamp = max(d.files[id].stamp, stamp(w.GetSentS())) // so one member cannot make it look old
 		}
 	}
 	for id, f := range d.byChat[chat] {

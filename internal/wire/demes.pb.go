@@ -15904,7 +15904,7 @@ func (x *ListChanges) GetSum() []byte {
 type ListRow struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	File          []byte                 `protobuf:"bytes,1,opt,name=file,proto3" json:"file,omitempty"`
-	Value         uint64                 `protobuf:"varint,2,opt,name=value,proto3" json:"value,omitempty"` // 0: not listed. Held: 1 here, 2 no room, 3 dropped. Wanted: the size plus 1, plus the day × 2^40
+	Value         uint64                 `protobuf:"varint,2,opt,name=value,proto3" json:"value,omitempty"` // 0: not listed. Held: 1 here, 2 no room, 3 dropped. Wanted: the size plus 1, plus the time × 2^32
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -16634,8 +16634,8 @@ func (x *FilesWanted) GetFiles() []*FileWanted {
 type FileWanted struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Size          uint64                 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"` // in bytes, before encryption
-	Day           uint32                 `protobuf:"varint,3,opt,name=day,proto3" json:"day,omitempty"`   // of its message, since 1970. No field can go: a new keeper has no other source of its age
+	Size          uint64                 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`                // in bytes, before encryption
+	SentS         uint32                 `protobuf:"varint,3,opt,name=sent_s,json=sentS,proto3" json:"sent_s,omitempty"` // Unix time of its newest message. No field can go: a new keeper has no other source of its age
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -16684,9 +16684,9 @@ func (x *FileWanted) GetSize() uint64 {
 	return 0
 }
 
-func (x *FileWanted) GetDay() uint32 {
+func (x *FileWanted) GetSentS() uint32 {
 	if x != nil {
-		return x.Day
+		return x.SentS
 	}
 	return 0
 }
@@ -16750,7 +16750,7 @@ type FileKnown struct {
 	Held          []uint32               `protobuf:"varint,2,rep,packed,name=held,proto3" json:"held,omitempty"`               // by these devices, counted from 0
 	Done          []uint32               `protobuf:"varint,7,rep,packed,name=done,proto3" json:"done,omitempty"`               // these have held it, and deleted it. Only stored, so it retires no field
 	Dropped       bool                   `protobuf:"varint,8,opt,name=dropped,proto3" json:"dropped,omitempty"`                // by this device. Only stored, so it retires no field
-	Day           uint32                 `protobuf:"varint,9,opt,name=day,proto3" json:"day,omitempty"`                        // of its newest message. Only stored, so it retires no field
+	SentS         uint32                 `protobuf:"varint,9,opt,name=sent_s,json=sentS,proto3" json:"sent_s,omitempty"`       // as in FileWanted. Only stored, so it retires no field
 	Size          uint64                 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`                      // only on a keeper, like all that follows
 	Wanted        []uint32               `protobuf:"varint,4,rep,packed,name=wanted,proto3" json:"wanted,omitempty"`           // these devices say that a message has it
 	Gone          []uint32               `protobuf:"varint,5,rep,packed,name=gone,proto3" json:"gone,omitempty"`               // these said so, and do not any more
@@ -16817,9 +16817,9 @@ func (x *FileKnown) GetDropped() bool {
 	return false
 }
 
-func (x *FileKnown) GetDay() uint32 {
+func (x *FileKnown) GetSentS() uint32 {
 	if x != nil {
-		return x.Day
+		return x.SentS
 	}
 	return 0
 }
@@ -19049,22 +19049,22 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\"9\n" +
 	"\vFilesWanted\x12*\n" +
-	"\x05files\x18\x01 \x03(\v2\x14.demes.v1.FileWantedR\x05files\"B\n" +
+	"\x05files\x18\x01 \x03(\v2\x14.demes.v1.FileWantedR\x05files\"G\n" +
 	"\n" +
 	"FileWanted\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
-	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x10\n" +
-	"\x03day\x18\x03 \x01(\rR\x03day\"Q\n" +
+	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x15\n" +
+	"\x06sent_s\x18\x03 \x01(\rR\x05sentS\"Q\n" +
 	"\n" +
 	"FilesKnown\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\fR\adevices\x12)\n" +
-	"\x05files\x18\x02 \x03(\v2\x13.demes.v1.FileKnownR\x05files\"\xca\x01\n" +
+	"\x05files\x18\x02 \x03(\v2\x13.demes.v1.FileKnownR\x05files\"\xcf\x01\n" +
 	"\tFileKnown\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04held\x18\x02 \x03(\rR\x04held\x12\x12\n" +
 	"\x04done\x18\a \x03(\rR\x04done\x12\x18\n" +
-	"\adropped\x18\b \x01(\bR\adropped\x12\x10\n" +
-	"\x03day\x18\t \x01(\rR\x03day\x12\x12\n" +
+	"\adropped\x18\b \x01(\bR\adropped\x12\x15\n" +
+	"\x06sent_s\x18\t \x01(\rR\x05sentS\x12\x12\n" +
 	"\x04size\x18\x03 \x01(\x04R\x04size\x12\x16\n" +
 	"\x06wanted\x18\x04 \x03(\rR\x06wanted\x12\x12\n" +
 	"\x04gone\x18\x05 \x03(\rR\x04gone\x12\x19\n" +

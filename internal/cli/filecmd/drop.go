@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"regexp"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,8 +17,11 @@ import (
 )
 
 const dropRules = `The messages stay, and demes file save fetches a file again from a server or a
-member that still has it. A file that a reader waits for stays. Before it drops
-what may be the last copy, this command asks.`
+member that still has it. A file that a reader waits for stays, until another
+member has it. Before it drops what may be the last copy, this command asks.`
+
+// bareM matches an age whose unit could be minutes or months.
+var bareM = regexp.MustCompile(`(?i)\d\s*m\b`)
 
 // Drop makes "demes file drop".
 func Drop(p *task.Program) *cobra.Command {
@@ -62,6 +65,9 @@ func MakeRoom(p *task.Program) *cobra.Command {
 			if age == "" {
 				return cmdline.FlagError(cmd, errors.New("say which files with --older-than, such as 90d"))
 			}
+			if bareM.MatchString(age) {
+				return cmdline.FlagError(cmd, fmt.Errorf("%q can mean minutes or months; write the unit out, or use days, such as 90d", age))
+			}
 			span, err := humanparse.Duration(age)
 			if err != nil {
 				return cmdline.FlagError(cmd, fmt.Errorf(`invalid argument %q for "--older-than" flag: %w`, age, err))
@@ -73,6 +79,9 @@ func MakeRoom(p *task.Program) *cobra.Command {
 	command.Flags().StringVar(&age, "older-than", "", "drop the files of messages that are older than `AGE`, such as 90d")
 	addDropFlags(command, &choice)
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
+		if task.IsKeeper(ctx, t.Node) {
+			return demes.Problem(demes.CodeNotAllowed, "A server makes room by itself", "To give it less space, run: demes node storage --limit SIZE")
+		}
 		cmdline.WarnAmbiguous(command, humanparse.AmbiguityHint(age))
 		return drop(ctx, t, choice)
 	})
@@ -98,7 +107,7 @@ func drop(ctx context.Context, t *task.Task, choice demes.DropFiles) error {
 		}
 	}
 	if len(result.Files) == 0 {
-		t.PrintResult(result, "No such file is on this device.\n")
+		t.PrintResult(result, "This device has no file of that name or age to drop.\n")
 		return nil
 	}
 	t.PrintResultTable(result, rows)
@@ -116,7 +125,7 @@ func drop(ctx context.Context, t *task.Task, choice demes.DropFiles) error {
 	if !yes {
 		return err
 	}
-	return drop(ctx, t, demes.DropFiles{Chat: choice.Chat, Files: slices.Compact(last), LastCopies: true})
+	return drop(ctx, t, demes.DropFiles{Chat: choice.Chat, Files: last, LastCopies: true})
 }
 
 func fateText(f demes.DroppedFile) string {

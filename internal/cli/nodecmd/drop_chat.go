@@ -49,7 +49,7 @@ func dropChat(ctx context.Context, t *task.Task) error {
 	}
 	t.Announce("This deletes the chat of " + console.Plain(strings.Join(peopleOf(chat), ", ")) + " from this server, with the messages and files that have not arrived yet.")
 	if homes.has(chat) {
-		t.Announce("It is a home chat. Whoever is in no other can then start no more chats here.")
+		t.Announce("It is a home chat. Its members can then start new chats here only if they are in another one.")
 	}
 	isConfirmed, err := t.Confirm(ctx, "Drop "+wording.Short(chat.ID)+"?")
 	if err != nil || !isConfirmed {

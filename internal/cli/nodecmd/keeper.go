@@ -61,7 +61,7 @@ func showChatStorage(ctx context.Context, t *task.Task, v demes.StorageView) {
 		return
 	}
 	list, _ := client.Get[task.ChatList](ctx, t.Node, "/chats") // without it, ids stand for the names
-	rows := [][]string{{"chat", "added by", "files", "undelivered", "limit", "mailbox"}}
+	rows := [][]string{{"chat", "added by", "files", "undelivered", "limit", "mailbox", "space for files"}}
 	for _, one := range v.Chats() {
 		by := addedBy(one, list.Chats)
 		rows = append(rows, []string{wording.Short(one.Chat), by, humanparse.SizeText(one.Files), humanparse.SizeText(one.Undelivered),

@@ -95,7 +95,8 @@ func Storage(p *task.Program) *cobra.Command {
 		Short: "Show or limit the space that files take here",
 		Long: `Show how much space files, imports and the database take on this device. With
 --limit, change how much files may take. When it is reached, this device fetches
-only files that you open. Files that are here stay.`,
+only files that you open. Files that are here stay. A server instead drops the
+oldest files that everybody has.`,
 		Example: "  demes node storage --limit 50GB",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if _, err := humanparse.Size(limit); limit != "" && err != nil {

@@ -270,7 +270,10 @@ func showDetails(t *task.Task, node demes.NodeView, list task.ChatList) {
 }
 
 func warnIfRestored(t *task.Task, node demes.NodeView) {
-	if node.Restored {
+	switch {
+	case node.Restored && node.Keeper:
+		t.Printf("\n! This server was restored from a backup, or copied. If another copy is running, stop it.\n  It gets what it lacks as the members open DeMes.\n\n")
+	case node.Restored:
 		t.Printf("\n! This profile was restored from a backup, or copied.\n  If another copy is running, stop it. Before you can write in a chat, DeMes asks\n  its members what this copy is missing.\n\n")
 	}
 }

@@ -32,7 +32,7 @@ func Outage(chat demes.ChatView, hasNoNetwork func() bool) (sign, advice string)
 	}
 	origin := ""
 	for _, m := range chat.Members {
-		if m.Server != nil && m.Server.InUse {
+		if m.Server != nil && m.Server.InUse && !m.Server.Dropped {
 			origin = m.Server.Origin
 		}
 	}
@@ -51,7 +51,7 @@ func Outage(chat demes.ChatView, hasNoNetwork func() bool) (sign, advice string)
 const ServerKeepsList = "It also keeps your list of chats, locked with your 24 words, until you withdraw that with demes account server-file off."
 
 // DroppedAdvice says what the members of a chat that its server has dropped can do.
-const DroppedAdvice = "Your messages stay here. The server passes on no more. An admin can remove it with demes member remove, and choose another mailbox."
+const DroppedAdvice = "Your messages stay here. The server passes on no more. Ask its operator for a setup link, or have an admin choose another mailbox."
 
 // ServerTrust says what a server can learn.
 func ServerTrust(s demes.ServerView) string {

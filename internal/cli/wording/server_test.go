@@ -24,5 +24,9 @@ func TestAnOutageNamesItsCause(t *testing.T) {
 		if got, _ := Outage(chat, func() bool { return one.isOffline }); got != one.want {
 			t.Errorf("%+v: got %q", one, got)
 		}
+		server.Dropped = true
+		if got, _ := Outage(chat, func() bool { return one.isOffline }); got != "" {
+			t.Errorf("%+v: a server that has dropped the chat gets %q", one, got)
+		}
 	}
 }

@@ -921,7 +921,7 @@ schema = {
   ["file_wanted"] = {
     [1] = { name = "id", form = "hash", encoding = 2 },
     [2] = { name = "size", form = "uint", encoding = 0 },
-    [3] = { name = "day", form = "uint", encoding = 0 },
+    [3] = { name = "sent_s", form = "uint", encoding = 0 },
   },
   ["files_held"] = {
     [1] = { name = "files", form = "hash", encoding = 2, repeated = true },

@@ -248,3 +248,43 @@ func TestAServerKeepsARecentFileThatAllPhonesHaveDropped(t *testing.T) {
 		f.fetchAlone([]*resident{f.cy}, first)
 	})
 }
+
+func TestAnAuthorKeepsAFileThatOnlyTheServerHas(t *testing.T) {
+	withRoomFor(t, 1, func(f *family) {
+		sent := f.visitAndSendFilm(f.ben)
+		f.meet(func() { f.drop(f.ben, sent.chosen(), demes.FateOwed, false) }, f.ben)
+	})
+}
+
+func TestARestoredServerKeepsNoFileForWhoJoinedAfterIt(t *testing.T) {
+	withRoomFor(t, 1, func(f *family) {
+		backup := f.server.snapshot()
+		f.fetchAlone([]*resident{f.ana, f.cy}, f.visitAndSendFilm(f.ben))
+		f.come(f.ben)
+		guest := f.askToJoin(f.ben, f.makeLink(f.ben), daily)
+		f.come(guest)
+		if !f.waitUntil(time.Minute, guest.isMember) {
+			f.fatalf("the guest is not in")
+		}
+		f.restoreServer(backup)
+		f.meet(func() { f.pass(time.Minute) }, f.residents...)
+		if v := f.serverStorage(); v.Used == 0 || v.Keeper.UndeliveredFiles != 0 {
+			f.fatalf("the server stores %d bytes, and %+v", v.Used, v.Keeper)
+		}
+	})
+}
+
+func TestAServerThatTakesAChatAgainLearnsWhoHasItsFiles(t *testing.T) {
+	withRoomFor(t, 1, func(f *family) {
+		f.come(f.residents...)
+		f.sendFilm(f.ben, filmSize)
+		f.pass(time.Minute)
+		f.must(f.server.DropChat(ctx, f.chat))
+		f.pass(time.Minute)
+		f.must(f.ben.ServerRequests().Add(ctx, f.chat, f.setupLink()))
+		f.pass(2 * time.Minute)
+		if v := f.serverStorage(); v.Used == 0 || v.Keeper.UndeliveredFiles != 0 {
+			f.fatalf("the server stores %d bytes, and %+v", v.Used, v.Keeper)
+		}
+	})
+}

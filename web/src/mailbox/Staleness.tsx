@@ -21,7 +21,7 @@ function stalenessOf({ phase, mail, members, invited = [], me }: Chat): Chat['ma
 
 const chatsWithMail = (state: State) => Object.values(state.rooms).map(({ chat }) => chat).filter((chat) => chat.phase === 'live' && usesMailbox(state, chat))
 
-const originOf = ({ members }: Chat) => members.find(({ server }) => server?.in_use === true)?.server?.origin
+const originOf = ({ members }: Chat) => members.find(({ server }) => server?.in_use === true && server.dropped !== true)?.server?.origin
 
 /** The server that all chats use, if there is one. */
 function commonOrigin(state: State): string | undefined {
