@@ -70,21 +70,24 @@ func (w *yearsWorld) run() {
 		}
 	}
 	w.requireAllRead()
-	w.t.Logf("%d texts and %d MB of files; the server's peaks in each year: %+v, %+v, %+v", len(w.texts), w.sent/1e6, first, second, third)
+	w.t.Logf("%d texts and %d MB of files; the server in each year: %+v, %+v, %+v", len(w.texts), w.sent/1e6, first, second, third)
 	earlier := serverSize{max(first.disk, second.disk), max(first.memory, second.memory)}
 	if third.disk > earlier.disk*11/10 || third.memory > earlier.memory*5/4 {
 		w.t.Errorf("the server still grows: from %+v to %+v", earlier, third)
 	}
 }
 
-// liveAndMeasure returns the server's largest size in a span, which it measures monthly.
-func (w *yearsWorld) liveAndMeasure(span time.Duration) (peak serverSize) {
-	for end := time.Now().Add(span); time.Now().Before(end); {
+// liveAndMeasure measures the server monthly. It returns the peak of its disk, and the mean of its heap, which varies by
+// a fifth from one start to the next. The heap grows by a record for each file, until the chat's lists are full.
+func (w *yearsWorld) liveAndMeasure(span time.Duration) (result serverSize) {
+	var count int64
+	for end := time.Now().Add(span); time.Now().Before(end); count++ {
 		w.live(min(month, time.Until(end)))
 		size := w.measure()
-		peak = serverSize{max(peak.disk, size.disk), max(peak.memory, size.memory)}
+		result = serverSize{max(result.disk, size.disk), result.memory + size.memory}
 	}
-	return peak
+	result.memory /= count
+	return result
 }
 
 func (w *yearsWorld) live(span time.Duration) {
