@@ -46,8 +46,9 @@ func (d *Drive) needOf(f *file, chats map[demes.ChatID]Chat) need {
 		}
 	}
 	isRecent := time.Since(f.sentAt()) < MaxDebtAge
+	isAwaited := isLacked || held == heldByNobody
 	switch {
-	case isRecent && !f.isDropped && (isLacked || held == heldByNobody):
+	case isRecent && isAwaited && !f.isDropped:
 		return undelivered
 	case d.isRequested(f):
 		return requested
@@ -58,8 +59,11 @@ func (d *Drive) needOf(f *file, chats map[demes.ChatID]Chat) need {
 // mayRead reports whether a member may read the message of a keeper's file: it has named it, has got the history, or
 // was there.
 func (p Peer) mayRead(f *file, as source) bool {
-	hasNamed, hasHistory := f.sent[Message{as.chat, demes.EventID{Device: as.device}}], p.ReadsFrom < p.Since
-	return p.ReadsFrom != 0 && (hasNamed || hasHistory || p.JoinedMs <= f.sentAt().UnixMilli())
+	hasNamed := f.sent[Message{as.chat, demes.EventID{Device: as.device}}]
+	hasHistory := p.ReadsFrom < p.Since
+	wasThere := p.JoinedMs <= f.sentAt().UnixMilli()
+	isReader := hasNamed || hasHistory || wasThere
+	return p.ReadsFrom != 0 && isReader
 }
 
 // recordRequest makes a keeper fetch a dropped file again for the member who asks for it.
@@ -67,7 +71,8 @@ func (d *Drive) recordRequest(by source, id demes.Hash) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f := d.files[id]
-	if !d.Keeper || f == nil || !f.isDropped || !f.isIn(by.chat) {
+	isDroppedThere := f != nil && f.isDropped && f.isIn(by.chat)
+	if !d.Keeper || !isDroppedThere {
 		return
 	}
 	if f.requests == nil {

@@ -45,7 +45,8 @@ func (d *Drive) Release(ctx context.Context, r Release) map[demes.Hash]Outcome {
 	var dropped []*file
 	d.mu.Lock()
 	for id, f := range marked {
-		f.isDropping = outcomes[id] == Elsewhere || outcomes[id] == LastCopy && r.LastCopies && ctx.Err() == nil
+		isGivenUp := outcomes[id] == LastCopy && r.LastCopies && ctx.Err() == nil
+		f.isDropping = outcomes[id] == Elsewhere || isGivenUp
 		if f.isDropping {
 			dropped = append(dropped, f)
 		}
@@ -121,12 +122,13 @@ func (d *Drive) confirmations(ctx context.Context, in Chat, chat demes.ChatID, i
 				break
 			}
 			for _, id := range part {
-				confirmed[id] = confirmed[id] || held[id]
+				if held[id] {
+					confirmed[id] = true
+				}
 			}
 		}
 		ids = slices.DeleteFunc(ids, func(id demes.Hash) bool { return confirmed[id] })
 	}
-	maps.DeleteFunc(confirmed, func(_ demes.Hash, isHeld bool) bool { return !isHeld })
 	return confirmed
 }
 

@@ -95,7 +95,8 @@ func (d *Drive) needsRequest(in Chat, chat demes.ChatID, f *file) bool {
 func (d *Drive) isDroppedByKeeper(in Chat, chat demes.ChatID, f *file) bool {
 	for device, peer := range in.Peers {
 		by := source{device, chat}
-		if peer.Keeper && f.doneWith[by] && !d.holds(by, f.id) && d.Network.IsUp(device) {
+		hasDropped := f.doneWith[by] && !d.holds(by, f.id)
+		if peer.Keeper && hasDropped && d.Network.IsUp(device) {
 			return true
 		}
 	}

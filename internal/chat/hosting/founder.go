@@ -19,7 +19,8 @@ func (h *Hosting) SetRoles(r Roles) { h.roles = r }
 // owesVoteToFounder reports whether this browser has had the only vote since before another person became the founder.
 func (h *Hosting) owesVoteToFounder() bool {
 	state, self := h.facts.State(), h.facts.Self()
-	votesByPhone := h.votesAlone() && state.Host == self && state.Members[self].IsBrowser() && state.LinksBrowsers()
+	hostsAlone := h.votesAlone() && state.Host == self
+	votesByPhone := hostsAlone && state.Members[self].IsBrowser() && state.LinksBrowsers()
 	if h.roles == nil || !votesByPhone || h.roster.IsMine(state.Founder) {
 		return false
 	}

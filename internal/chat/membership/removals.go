@@ -93,7 +93,8 @@ func (m *Membership) dropOvertakenRemovals() (spared []demes.AccountID) {
 	members := m.facts.State().Members
 	isOvertaken := func(r *wire.Removal) bool {
 		by, target := members[wire.Device(r.GetBy())], members[wire.Device(r.GetDevice())]
-		isOpen := r.GetPerson() && r.GetIndex() == 0 && by != nil && target != nil && !target.Leaving
+		areMembers := by != nil && target != nil && !target.Leaving
+		isOpen := r.GetPerson() && r.GetIndex() == 0 && areMembers
 		return isOpen && target.Role != demes.RoleMember && !outranks(by, target)
 	}
 	all := m.roster.Excluded().GetRemovals()

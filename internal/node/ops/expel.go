@@ -88,7 +88,8 @@ func removableDevice(c *chat.Chat, account demes.AccountID) demes.DeviceID {
 	state := c.Facts().State()
 	me, target := state.Members[c.Facts().Self()], state.FirstDeviceOf(account)
 	isGroup := c.Facts().Phase() == demes.PhaseLive && !c.Roster().IsPrivate()
-	if !isGroup || me == nil || target == nil || target.Leaving || !ledger.MayRemove(me, target) {
+	areMembers := me != nil && target != nil && !target.Leaving
+	if !isGroup || !areMembers || !ledger.MayRemove(me, target) {
 		return demes.DeviceID{}
 	}
 	return target.Device
