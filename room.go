@@ -16,8 +16,8 @@ type FileFate string
 
 // The fates of a file.
 const (
-	FateElsewhere FileFate = "elsewhere" // a connected device has it, so it can be fetched again
-	FateLastCopy  FileFate = "last_copy" // perhaps no other device has it
+	FateElsewhere FileFate = "elsewhere" // another member's device has it, and it can be fetched again now
+	FateLastCopy  FileFate = "last_copy" // perhaps no other member's device has it
 	FateOwed      FileFate = "owed"      // a reader still waits for this copy
 )
 
@@ -33,6 +33,6 @@ type DroppedFile struct {
 	ID      string   `json:"id"`
 	Name    string   `json:"name"`
 	Size    int64    `json:"size" doc:"What it takes here, with its reduced copy."`
-	Fate    FileFate `json:"fate" enum:"elsewhere,last_copy,owed" doc:"elsewhere: a connected device has it. last_copy: perhaps none has. owed: a reader waits for this copy, so it stays."`
+	Fate    FileFate `json:"fate" enum:"elsewhere,last_copy,owed" doc:"elsewhere: another member's device has it, and it can be fetched again now. last_copy: perhaps none has; a server's copy alone does not last. owed: a reader waits for this copy, so it stays."`
 	Dropped bool     `json:"dropped"`
 }

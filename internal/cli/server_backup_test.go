@@ -99,9 +99,7 @@ func TestAMemberMakesRoom(t *testing.T) {
 	containsAll(t, s.run(s.dir, "node make-room --older-than 1d", ""), "makes room by itself", "exit 1")
 	containsAll(t, s.run(s.ann, "node make-room --older-than 3m", ""), "minutes or months", "exit 2")
 	containsAll(t, s.run(s.ann, "node make-room --older-than 3months", ""), "has no file")
-	containsAll(t, s.run(s.ann, "file drop notes.txt", ""), "dropped; it can be fetched again")
-	containsAll(t, s.run(s.ann, "file save notes.txt -o -", ""), "content")
-	s.run(s.dir, "node stop", "")
 	containsAll(t, s.run(s.ann, "file drop notes.txt", ""), "stays: it may be the last copy", "--last-copies")
 	containsAll(t, s.run(s.ann, "file drop notes.txt --last-copies", ""), "it may have been the last copy")
+	containsAll(t, s.run(s.ann, "file save notes.txt -o -", ""), "content")
 }

@@ -19,8 +19,8 @@ type Outcome int
 // The outcomes.
 const (
 	NotHere   Outcome = iota
-	Elsewhere         // a connected peer holds it
-	LastCopy          // perhaps no peer does
+	Elsewhere         // another member holds it, and a connected peer serves it
+	LastCopy          // perhaps no other member holds it
 	Owed              // a reader depends on this copy, which is never dropped
 )
 
@@ -74,7 +74,7 @@ func (d *Drive) markReleased(in Chat, r Release) (outcomes map[demes.Hash]Outcom
 		switch {
 		case isPinned:
 			outcome = Owed
-		case r.IsDryRun && d.hasSource(in, r.Chat, f.id):
+		case r.IsDryRun && d.hasSource(in, r.Chat, f.id): // only a keeper may know who else holds it
 			outcome = Elsewhere
 		case isAwaited && (d.countCopies(in, r.Chat, f.id).Members == 1 || !d.isPassedOn(in, ref.Message, f)):
 			outcome = Owed
@@ -158,40 +158,28 @@ func (d *Drive) requestHeld(ctx context.Context, of source, ids []demes.Hash) (i
 }
 
 // confirmHeld returns which of the files that a peer is about to drop stay here, and persists that the peer lacks them.
+// A keeper may evict its copy, or be restored without it. So it confirms only what another member holds too.
 func (d *Drive) confirmHeld(by source, ids [][]byte) *wire.FilesHeld {
 	in, answer := d.Network.Chat(by.chat), &wire.FilesHeld{}
 	d.mu.Lock()
 	for _, raw := range ids {
 		f := d.files[wire.HashOf(raw)]
 		isShown := f != nil && f.isIn(by.chat) && !d.isHidden(f)
-		if !isShown || f.isDropping || !d.Blobs.Has(f.id) || d.Keeper && d.dependsOn(by, in, f) {
+		if !isShown || f.isDropping || !d.Blobs.Has(f.id) {
 			continue
 		}
-		answer.Files = append(answer.Files, raw)
 		f.markDone(by)
 		d.holdingOf(by).held.put(f.id, isDropped)
 		delete(d.holdingOf(by).assumed, f.id)
+		if !d.Keeper || d.preferredHolder(in, by.chat, f.id, demes.DeviceID{}) != (demes.DeviceID{}) {
+			answer.Files = append(answer.Files, raw)
+		}
 	}
 	d.unsaved[by.chat] = true
 	d.notifyWatchers()
 	d.mu.Unlock()
 	d.SaveState()
 	return answer
-}
-
-// dependsOn reports whether a reader waits for a keeper's file, and no other member than a given one holds it. That
-// member keeps its copy, because the keeper may be restored without the file. d.mu must be held.
-func (d *Drive) dependsOn(holder source, in Chat, f *file) (isLacked bool) {
-	for device, peer := range in.Peers {
-		switch by := (source{device, holder.chat}); {
-		case peer.Keeper || by == holder:
-		case d.holds(by, f.id):
-			return false
-		default:
-			isLacked = isLacked || peer.mayRead(f, by) && !f.doneWith[by]
-		}
-	}
-	return isLacked && time.Since(f.sentAt()) < MaxDebtAge
 }
 
 // finishDrop deletes files that are marked as dropping.

@@ -3225,7 +3225,7 @@ export interface components {
             chat: string;
             dropped: boolean;
             /**
-             * @description elsewhere: a connected device has it. last_copy: perhaps none has. owed: a reader waits for this copy, so it stays.
+             * @description elsewhere: another member's device has it, and it can be fetched again now. last_copy: perhaps none has; a server's copy alone does not last. owed: a reader waits for this copy, so it stays.
              * @enum {string}
              */
             fate: "elsewhere" | "last_copy" | "owed";

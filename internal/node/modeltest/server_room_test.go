@@ -239,11 +239,17 @@ func TestAServerKeepsARecentFileThatAllPhonesHaveDropped(t *testing.T) {
 	withRoomFor(t, 1, func(f *family) {
 		first := f.visitAndSendFilm(f.ben)
 		f.fetchAlone([]*resident{f.ana, f.cy}, first)
-		for _, r := range f.residents {
+		for _, r := range []*resident{f.ben, f.ana} {
 			f.come(r)
 			f.drop(r, first.chosen(), demes.FateElsewhere, true)
 			r.stop() // before it announces anything
 		}
+		f.come(f.cy)
+		choice := first.chosen()
+		f.drop(f.cy, choice, demes.FateLastCopy, false) // the server's copy does not last
+		choice.LastCopies = true
+		f.drop(f.cy, choice, demes.FateLastCopy, true)
+		f.cy.stop()
 		f.visitAndSendFilm(f.ben)
 		f.fetchAlone([]*resident{f.cy}, first)
 	})

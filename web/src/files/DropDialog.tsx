@@ -39,7 +39,7 @@ function Fates({ result }: { result: DroppedFiles }) {
   return (
     <>
       {elsewhere.length > 0 && <p>{t('{n} files ({size}) can be fetched again, while a server or a member keeps them.', counted(elsewhere))}</p>}
-      {last.length > 0 && <><p>{t('{n} files ({size}) may be the last copies. Nobody who is online has them.', counted(last))}</p><Names files={last} /></>}
+      {last.length > 0 && <><p>{t('{n} files ({size}) may be the last copies. No other member’s copy is confirmed.', counted(last))}</p><Names files={last} /></>}
       {owed.length > 0 && <p>{t('{n} files ({size}) stay, because somebody still waits for them.', counted(owed))}</p>}
     </>
   )
