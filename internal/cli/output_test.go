@@ -31,7 +31,7 @@ func TestEveryCommandPrintsJSONAndReportsLostOutput(t *testing.T) {
 		"new": "--notes", "join": "localhost:x", "send": "hi", "search": "quack", "verify": "m.html",
 		"message thread": "1", "message star": "1", "message trace": "1", "message receipts": "1", "message react": "1 👍", "message pin": "1",
 		"message edit": "1 quacks", "message delete": "4", "message poll": "Tea? yes no", "message vote": "2 1", "message close-poll": "2",
-		"file save": "a.txt -o new.txt", "file drop": "a.txt --dry-run", "node make-room": "--older-than 90d",
+		"file save": "a.txt -o new.txt", "file drop": "a.txt --dry-run", "node make-room": "--older-than 90d", "node drop-chat": "none --yes",
 		"app send": "checklist", "app updates": "5", "app update": "5 {}",
 		"chat export": "new.html", "chat verify": "m.html", "chat import": "a.txt", "chat rename": "Geese", "chat picture": "a.txt", "chat save-picture": "new.png",
 		"chat continue": "--yes", "chat join-them": "--yes", "chat clear": "--yes", "chat delete": "--yes", "chat notify": "all",
