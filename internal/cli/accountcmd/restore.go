@@ -179,8 +179,16 @@ func createProfile(p *task.Program, lacks string, fill func(*store.Store) error)
 	if err = errors.Join(err, kept.Close()); err != nil {
 		return err
 	}
-	p.Printf("Your account is restored. Start it: %s\n%s", p.Place().StartCommand(), lacks)
+	start := p.Place().StartCommand()
+	p.PrintResult(restored{Restored: "account", Data: dir}, "Your account is restored. Start it: %s\n", start)
+	p.Printf("%s", lacks)
 	return nil
+}
+
+// restored is the result of a restore, for --json.
+type restored struct {
+	Restored string `json:"restored"` // "account" or "server"
+	Data     string `json:"data"`     // the data folder
 }
 
 // importBackup restores a backup into a new profile. It reads the file twice, so that a damaged one
@@ -254,7 +262,8 @@ func importServer(ctx context.Context, p *task.Program, from *backup.Reader, pas
 	if err != nil {
 		return err
 	}
-	p.Printf("The server is restored. Stop the old one, and start this one with its options:\n\n  demes serve --data %s --web NAME\n\n", console.Plain(dir))
+	p.PrintResult(restored{Restored: "server", Data: dir}, "The server is restored. ")
+	p.Printf("Stop the old one, and start this one with its options:\n\n  demes serve --data %s --web NAME\n\n", console.Plain(dir))
 	p.Printf("Its members send what is newer when they open DeMes.\n%s", describeProtection(from.Protection()))
 	return nil
 }

@@ -33,9 +33,13 @@ type Console struct {
 	in  *input // of stdin, once it was read
 }
 
-// Printf prints to standard output, also with --json.
+// Printf prints text for people. With --json that goes to standard error, so that standard output has only JSON.
 func (c *Console) Printf(format string, args ...any) {
-	_, _ = fmt.Fprintf(c.Stdout, format, args...) // ExecuteChecked reports it
+	to := c.Stdout
+	if c.JSON {
+		to = c.Stderr
+	}
+	_, _ = fmt.Fprintf(to, format, args...) // ExecuteChecked reports it
 }
 
 // AddJSONFlag adds --json to a command that prints with PrintResult or PrintJSON, or whose subcommands do.
@@ -69,7 +73,7 @@ func (c *Console) PrintJSON(value any) {
 	if err := encoder.Encode(value); err != nil {
 		panic("demes: an answer has no JSON form: " + err.Error())
 	}
-	c.Printf("%s", line.String())
+	_, _ = c.Stdout.Write(line.Bytes()) // ExecuteChecked reports it
 }
 
 // Table prints rows of cells in columns.
