@@ -27,7 +27,7 @@ type Store interface {
 	Messages(id demes.ChatID, after, before uint64, limit int) ([]Entry, error)
 
 	// Search returns the contents that match a query, newest first. Each is a message or an
-	// edit of one. A content leaves the index in the commit that deletes or replaces it.
+	// edit of one, which has the time of that message. A content leaves the index in the commit that deletes or replaces it.
 	Search(q Query) ([]Hit, error)
 
 	// IndexQueued adds one batch of new contents to the search index, and returns about how many are left. Search

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
@@ -32,6 +33,8 @@ func TestASearchFindsWhatTheUserSees(t *testing.T) {
 	ctx := context.Background()
 	kept, edited, deleted := alice.say(id, "dinner at **Émile's**"), bob.say(id, "dinner at eight"), alice.say(id, "dinner is cancelled")
 	w.settled(id, 3, all...)
+	time.Sleep(time.Second) // the index has whole seconds
+	beforeEdits := edited.SentAt.Add(time.Second)
 	for _, text := range []string{"supper at eight", "supper at nine"} {
 		if err := bob.EditMessage(ctx, id, eventID(t, edited.ID), text); err != nil {
 			t.Fatal(err)
@@ -52,6 +55,8 @@ func TestASearchFindsWhatTheUserSees(t *testing.T) {
 			{demes.SearchQuery{Text: "dinner"}, `["dinner at Émile's"]`},
 			{demes.SearchQuery{Text: "eight"}, "[]"},
 			{demes.SearchQuery{Text: "supp at", Chat: id}, `["supper at nine"]`},
+			{demes.SearchQuery{Text: "supper", Before: beforeEdits}, `["supper at nine"]`},
+			{demes.SearchQuery{Text: "supper", Since: beforeEdits}, "[]"},
 			{demes.SearchQuery{Text: "emile"}, `["dinner at Émile's"]`},
 			{demes.SearchQuery{Text: "at", From: "bob"}, `["supper at nine"]`},
 			{demes.SearchQuery{From: "ali"}, `["dinner at Émile's"]`},

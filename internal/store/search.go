@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -23,11 +24,11 @@ import (
 // pages.
 //
 // A row's number is its time in seconds followed by a counter within that second. Descending order is thus newest
-// first, and a time range is a range of numbers.
+// first, and a time range is a range of numbers. An edit has the time of its message.
 
 // searchVersion is the version of the search index. It must change with the tokenization or the indexed data,
 // which forces a rebuild: a row can only be deleted with the terms that it was inserted with.
-const searchVersion = "9 " + tokenize.Tables
+const searchVersion = "10 " + tokenize.Tables
 
 var searchValue = storekey.NewProfile("search", storekey.OfDevice, storekey.KeptOnRestore) // profile value: the version, once the index is complete
 
@@ -219,7 +220,8 @@ func (c *conn) indexFresh(limit int) error {
 
 // indexMissing adds the stored message r to the search index, unless it is already indexed or has no text.
 func (c *conn) indexMissing(r contentRow) error {
-	files, err := c.editedFiles(r)
+	edited, err := c.editedBy(r)
+	files := wire.NamesIn(edited.plain.plain)
 	row := searchTerms(r.chat, r.id, r.plain.plain, files)
 	if err != nil || row == "" {
 		return err
@@ -229,24 +231,23 @@ func (c *conn) indexMissing(r contentRow) error {
 	if err != nil || there > 0 {
 		return err
 	}
-	return in.index(r.id, row, files, r.sentMs)
+	return in.index(r.id, row, files, cmp.Or(edited.sentMs, r.sentMs))
 }
 
-// editedFiles returns the attachment names of the message that r edits, or "" if r is not an edit.
-func (c *conn) editedFiles(r contentRow) (names string, err error) {
+// editedBy returns the message that r edits. It is zero if r is not an edit, or that message is missing.
+func (c *conn) editedBy(r contentRow) (edited contentRow, err error) {
 	if len(r.plain.target) == 0 {
-		return "", nil
+		return contentRow{}, nil
 	}
 	id := targetOf(r.plain.target)
-	err = c.each(sqlContent, func(found row) error {
-		target, err := found.plain(r.chat, id, 0)
-		names = wire.NamesIn(target.plain)
+	err = c.each(sqlContentWithEvent, func(found row) (err error) {
+		edited, err = found.contentRow()
 		return err
 	}, r.chat, id.Device[:], clampInt64(id.Seq))
 	if errors.Is(err, errDamaged) {
-		return "", nil // reported when the chat is read
+		return contentRow{}, nil // reported when the chat is read
 	}
-	return names, err
+	return edited, err
 }
 
 // lookupIndexed returns what the search index holds for an event:
@@ -269,13 +270,15 @@ func (c change) lookupIndexed(id demes.EventID) (rowID int64, files, terms strin
 // index adds an event to the search index under the given space-separated terms. If the event edits a message,
 // originalFiles holds that message's attachment names.
 func (c change) index(id demes.EventID, terms, originalFiles string, sentMs int64) error {
-	// The index is ordered by send time. A future time is clamped to now, because an author can claim any time.
-	second := max(min(sentMs, time.Now().UnixMilli())/1000, 0)
-	if err := c.exec(sqlFoundInsert, c.chat, id.Device[:], id.Seq, second<<rowsBits, originalFiles); err != nil {
+	if err := c.exec(sqlFoundInsert, c.chat, id.Device[:], id.Seq, indexedSecond(sentMs)<<rowsBits, originalFiles); err != nil {
 		return err
 	}
 	return c.exec(sqlTermsInsert, c.db.LastInsertRowID(), terms)
 }
+
+// indexedSecond returns the second under which a send time is indexed. A future time is clamped to now, because an
+// author can claim any time.
+func indexedSecond(sentMs int64) int64 { return max(min(sentMs, time.Now().UnixMilli())/1000, 0) }
 
 // unindexOutdated makes the old texts of edited messages unsearchable. It removes the events in the write batch's
 // Outdated field from the search index and from the indexing queue.
@@ -321,19 +324,23 @@ func (c change) importedIDs() map[demes.EventID]bool {
 	return ids
 }
 
-// reindexEdits queues a message's edits for reindexing, so that a search for the message's attachment names finds
-// them. This is needed when an edit was indexed before the original message arrived.
+// reindexEdits queues a message's edits for reindexing, so that they get the message's time and attachment
+// names. This is needed when an edit was indexed before the original message arrived.
 func (c change) reindexEdits(edited demes.EventID) error {
-	files, err := c.editedFiles(contentRow{chat: c.chat, plain: plain{target: targetColumn(&edited)}})
-	if err != nil || files == "" {
+	message, err := c.editedBy(contentRow{chat: c.chat, plain: plain{target: targetColumn(&edited)}})
+	if err != nil {
 		return err
 	}
+	files := wire.NamesIn(message.plain.plain)
 	var edits []demes.EventID
-	// Select only the edits that are indexed without these attachment names.
 	err = c.each(sqlFoundEdits, func(r row) error {
-		edits = append(edits, r.eventID(0))
+		lacksFiles := files != "" && r.ColumnText(2) != files
+		hasOtherTime := message.sentMs != 0 && r.ColumnInt64(3)>>rowsBits != indexedSecond(message.sentMs)
+		if lacksFiles || hasOtherTime {
+			edits = append(edits, r.eventID(0))
+		}
 		return nil
-	}, c.chat, targetColumn(&edited), files)
+	}, c.chat, targetColumn(&edited))
 	for _, id := range edits {
 		number, _, old, foundErr := c.lookupIndexed(id)
 		if err = errors.Join(err, foundErr); err != nil || old == "" {
@@ -380,8 +387,8 @@ const (
 
 	sqlFoundContent = `SELECT f.number, c.data, c.expires, c.target, f.files FROM found f JOIN content c
 		ON c.chat = f.chat AND c.device = f.device AND c.seq = f.seq WHERE f.chat = ? AND f.device = ? AND f.seq = ?`
-	sqlFoundEdits = `SELECT f.device, f.seq FROM content c CROSS JOIN found f
-		ON f.chat = c.chat AND f.device = c.device AND f.seq = c.seq WHERE c.chat = ? AND c.target = ? AND f.files <> ?`
+	sqlFoundEdits = `SELECT f.device, f.seq, f.files, f.number FROM content c CROSS JOIN found f
+		ON f.chat = c.chat AND f.device = c.device AND f.seq = c.seq WHERE c.chat = ? AND c.target = ?`
 	// Uses the next free number within the second, or the next number overall if that second is full.
 	sqlFoundInsert = `INSERT INTO found (chat, device, seq, files, number) VALUES (?1, ?2, ?3, ?5,
 		(SELECT CASE WHEN n < ?4 + (1 << 6) THEN n ELSE (SELECT max(number) + 1 FROM found) END FROM
@@ -389,6 +396,4 @@ const (
 	sqlFoundDelete = `DELETE FROM found WHERE number = ?`
 	sqlTermsInsert = `INSERT INTO terms (rowid, text) VALUES (?, ?)`
 	sqlTermsDelete = `INSERT INTO terms (terms, rowid, text) VALUES ('delete', ?, ?)`
-
-	sqlContent = `SELECT data, expires, target FROM content WHERE chat = ? AND device = ? AND seq = ?`
 )

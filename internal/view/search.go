@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -35,12 +36,18 @@ func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words tokenize.Query
 			return nil, err
 		}
 		out, err = m.visibleHits(c, append(found, unsentHits(c, ask)...), words)
+		out = slices.DeleteFunc(out, func(hit demes.HitView) bool { return !isInPeriod(hit.SentAt, q) })
 		exhausted := len(found) < ask.Limit || ask.Limit >= searchDepth*q.Limit
 		if err != nil || len(out) >= q.Limit || exhausted {
 			return out, err
 		}
 		ask.Limit *= 2 // otherwise a short result would look complete
 	}
+}
+
+// isInPeriod reports whether a time passes the dates of a query.
+func isInPeriod(at time.Time, q demes.SearchQuery) bool {
+	return !at.Before(q.Since) && (q.Before.IsZero() || at.Before(q.Before))
 }
 
 // visibleHits converts index hits to search results, one per message, dropping messages whose visible text does
@@ -77,15 +84,14 @@ func Match(v demes.MessageView, words tokenize.Query) (hit demes.HitView, matche
 }
 
 // unsentHits returns search candidates from the outbox, which the store's index does not cover. These are the
-// unsent messages and edits that pass the query's author, time and file filters. The caller must match the search
-// words.
+// unsent messages and edits that pass the query's author and file filters. The caller must match the search
+// words and the dates.
 func unsentHits(c *chat.Chat, ask journal.Query) (hits []journal.Hit) {
 	if len(ask.Authors) > 0 && !slices.Contains(ask.Authors, c.Facts().Self()) {
 		return nil
 	}
 	for _, item := range c.Outbox().Unsigned() {
-		inTime := item.SentAt >= ask.FromMs && (ask.ToMs == 0 || item.SentAt < ask.ToMs)
-		if !item.Kind.HasContent() || !inTime {
+		if !item.Kind.HasContent() {
 			continue
 		}
 		if ask.Files && len(wire.FilesIn(item.Payload)) == 0 {

@@ -15,11 +15,12 @@ import (
 // author writes real, signed events: a store may read an event back from its
 // body alone.
 type author struct {
-	key    ed25519.PrivateKey
-	device demes.DeviceID
-	chat   demes.ChatID
-	prev   demes.Hash
-	seq    uint64
+	clockMs int64 // about when its next event is sent
+	key     ed25519.PrivateKey
+	device  demes.DeviceID
+	chat    demes.ChatID
+	prev    demes.Hash
+	seq     uint64
 }
 
 // newAuthor returns the same author for the same number.
@@ -40,7 +41,7 @@ func (a *author) message(payload []byte) *demes.Event {
 		Chat: a.chat, ID: demes.EventID{Device: a.device, Seq: a.seq}, Kind: kind, Prev: a.prev,
 		After:   []demes.Mark{{Device: demes.DeviceID{1}, Seq: a.seq, Hash: demes.Hash{2}}},
 		Seen:    demes.Head{Line: 1, Index: a.seq, Hash: demes.Hash{3}},
-		Lamport: 10 * a.seq, SentAt: -int64(a.seq), Content: demes.Hash{4}, Payload: payload,
+		Lamport: 10 * a.seq, SentAt: a.clockMs - int64(a.seq), Content: demes.Hash{4}, Payload: payload,
 	})
 	a.prev = e.Hash
 	return e

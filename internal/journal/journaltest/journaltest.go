@@ -59,6 +59,7 @@ func TestStore(t *testing.T, open Open) {
 		{"amends are found by what they change", testAmends},
 		{"texts are found in any script, newest first", testSearch},
 		{"a search finds only what is there", testSearchGone},
+		{"an edit is found at the time of its message", testSearchEditTime},
 		{"a search finds messages by their files", testSearchFiles},
 		{"a search finds files and links by position", testSearchByPosition},
 		{"each import has a search index, which is deleted as a whole", testImportIndexes},

@@ -29,7 +29,7 @@ func (m *MemoryStore) Search(q journal.Query) (hits []journal.Hit, err error) {
 			}
 			hit := journal.Hit{Chat: d.Chat, Event: id, Target: c.Target}
 			if q.Below == 0 {
-				all = append(all, found{hit, c.SentMs})
+				all = append(all, found{hit, d.shownMs(c)})
 			} else if e, _, _ := d.Event(d.Chat, hit.Message()); e.Position != 0 && e.Position < q.Below {
 				all = append(all, found{hit, int64(e.Position)})
 			}
@@ -66,6 +66,18 @@ func (d *Disk) matches(q journal.Query, c journal.Content) bool {
 	}
 	inChat := q.Chat == demes.ChatID{} || q.Chat == d.Chat
 	byAuthor := len(q.Authors) == 0 || slices.Contains(q.Authors, c.Event.Device)
-	inPeriod := c.SentMs >= q.FromMs && (q.ToMs == 0 || c.SentMs < q.ToMs)
+	shownMs := d.shownMs(c)
+	inPeriod := shownMs >= q.FromMs && (q.ToMs == 0 || shownMs < q.ToMs)
 	return inChat && byAuthor && inPeriod
+}
+
+// shownMs returns the time of the message that a content is or edits.
+func (d *Disk) shownMs(c journal.Content) int64 {
+	if c.Target == nil {
+		return c.SentMs
+	}
+	if edited, isHere, _ := d.Event(d.Chat, *c.Target); isHere {
+		return max(edited.Event.SentAt, 0)
+	}
+	return c.SentMs
 }

@@ -139,3 +139,23 @@ func testSearchGone(s *storeTest) {
 	s.commit(&journal.Batch{Chat: id, Contents: same}, &journal.Batch{Chat: id, Contents: []journal.Content{text(e[0], 8, "after")}})
 	s.finds("after", journal.Query{}, e[0])
 }
+
+func testSearchEditTime(s *storeTest) {
+	id := chatID(1)
+	a := newAuthor(id, 1)
+	var e []*demes.Event
+	for i := range int64(5) {
+		a.clockMs = (10*i+10)*1000 + 500
+		e = append(e, a.message([]byte("sealed")))
+	}
+	s.commit(&journal.Batch{Chat: id, Events: []*demes.Event{e[1], e[2], e[3], e[4]}, Outdated: []demes.EventID{e[1].ID}, Contents: []journal.Content{
+		text(e[1], 20, "meet on friday"), text(e[2], 30, "meet"), edit(e[3], e[1], 40, "meet on saturday"), edit(e[4], e[0], 50, "meet later"),
+	}})
+	s.finds("meet", journal.Query{}, e[4], e[2], e[3])
+	s.commit(&journal.Batch{Chat: id, Events: e[:1], Contents: []journal.Content{text(e[0], 10, "arrives after its edit")}, Outdated: []demes.EventID{e[0].ID}})
+	s.restarted(func() {
+		s.finds("meet", journal.Query{}, e[2], e[3], e[4])
+		s.finds("meet", journal.Query{FromMs: 25_000}, e[2])
+		s.finds("meet", journal.Query{FromMs: 15_000, ToMs: 25_000}, e[3])
+	})
+}
