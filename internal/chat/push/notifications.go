@@ -3,6 +3,7 @@ package push
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -18,6 +19,10 @@ const (
 	minUpdateInterval = 4_000 // ms
 	updateBurst       = 30
 	updateRefill      = time.Minute
+
+	// appleInterval is the least pause after a push to WebKit, in ms. Its tags replace nothing, and it refuses to close a
+	// notification for its first 30 s (its pull request 65495).
+	appleInterval = 31_000
 )
 
 // delivery is a push that is under way, with the reasons that it ends.
@@ -98,7 +103,10 @@ func (p *Pushes) Finished(wake Wake, result Result) {
 	if !wake.IsDecoy {
 		p.recordResult(wake.To, s, result)
 	}
-	if wake.Notification.Rings() { // such a push is of no use later, and starts no pause
+	if result.IsAccepted && !wake.IsDecoy && isOfApple(wake.Subscription) {
+		s.PausedUntil = now + appleInterval
+	}
+	if wake.Notification.Rings() { // such a push is of no use later, and the rate limit does not count it
 		p.finishRing(s, result)
 		return
 	}
@@ -112,8 +120,12 @@ func (p *Pushes) Finished(wake Wake, result Result) {
 		return
 	}
 	s.AwaitsFirst = s.AwaitsFirst && len(sent.owed) == 0
-	s.PausedUntil = now + s.pauseAfterUpdate(p.facts.Now().Mono)
+	s.PausedUntil = max(s.PausedUntil, now+s.pauseAfterUpdate(p.facts.Now().Mono))
 	s.clearSent(sent)
+}
+
+func isOfApple(subscription *wire.Subscription) bool {
+	return strings.HasPrefix(subscription.GetEndpoint(), "https://web.push.apple.com/")
 }
 
 // pauseAfterUpdate counts a push against the rate limit, and returns the time until the next, in ms.

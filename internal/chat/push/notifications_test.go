@@ -301,3 +301,26 @@ func TestAServerRemembersABoundedNumberOfMessages(t *testing.T) {
 		t.Error("the server remembers messages that every browser holds")
 	}
 }
+
+func TestWebKitGetsNoPushWhileItCannotCloseTheLast(t *testing.T) {
+	s := newScene(t, func(_ *scene, memo *wire.PushMemo) {
+		memo.Subscription = wire.Marshal(&wire.Subscription{Endpoint: "https://web.push.apple.com/token"})
+	})
+	var seconds []uint64
+	for second := range uint64(100) {
+		s.AddMessage(demes.EventID{Device: s.author, Seq: 10 + second})
+		if len(s.pass(1_000)) > 0 {
+			seconds = append(seconds, second)
+		}
+	}
+	if len(seconds) != 4 || seconds[1]-seconds[0] != 31 || seconds[3]-seconds[2] != 31 {
+		t.Errorf("there are pushes after %v s, want one in 31 s", seconds)
+	}
+	s.pass(appleInterval * 2)
+	s.announce(s.author, &wire.CallPresence{Role: wire.CallPresence_IN})
+	rings := s.pass(1_000)
+	s.announce(s.author, &wire.CallPresence{Role: wire.CallPresence_LEFT})
+	if early, late := s.pass(29_000), s.pass(2_000); len(rings) != 1 || len(early) != 0 || len(late) != 1 {
+		t.Errorf("a short call has %d pushes at once, %d within 30 s, and %d after that", len(rings), len(early), len(late))
+	}
+}

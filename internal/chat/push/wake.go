@@ -27,6 +27,10 @@ type Notification struct {
 	CallEnd     CallEnd `json:"call_end,omitempty"`      // empty: it rings
 
 	Corrections []Correction `json:"corrections,omitempty"`
+
+	// AtMs orders the pushes of a chat, which their service may reorder. The sender sets it. No field can go: the count
+	// also falls, and a call has none.
+	AtMs int64 `json:"at_ms,omitempty"`
 }
 
 // Correction is the count of a chat in which other devices have read, muted or deleted messages. It travels with the

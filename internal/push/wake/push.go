@@ -52,6 +52,7 @@ func (s *Service) send(wake push.Wake) push.Result {
 	s.slots <- struct{}{}
 	defer func() { <-s.slots }()
 	to, began := wake.Subscription, time.Now()
+	wake.Notification.AtMs = began.UnixMilli()
 	body, _ := json.Marshal(wake.Notification) // never fails
 	err := s.cfg.Pusher.Wake(s.ctx, to.GetEndpoint(), to.GetKey(), to.GetP256Dh(), to.GetAuth(), wake.Notification.Chat, body)
 	s.pushCount.Add(1)
