@@ -1,12 +1,14 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Lock } from '../api/types'
+import { saveFile } from '../save/save'
 import { useSession } from '../state/context'
+import { fromBase64 } from '../text/bytes'
 import { Button } from '../ui/Button'
-import { download } from '../ui/download'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
-import { isGood, NewPassphrase } from './PassphrasePart'
+import { checkPassphrase, NewPassphrase } from './PassphrasePart'
 import { useRequest } from './useRequest'
 
 function ExportForm({ lock, onClose }: { lock: Lock; onClose: () => void }) {
@@ -14,27 +16,23 @@ function ExportForm({ lock, onClose }: { lock: Lock; onClose: () => void }) {
   const [current, setCurrent] = useState('')
   const [next, setNext] = useState('')
   const [again, setAgain] = useState('')
-  const { problem, busy, run } = useRequest()
-  const save = (event: FormEvent) => {
-    event.preventDefault()
-    void run(async () => {
-      const file = await session.api.exportAccount(next, lock.has_passphrase ? current : undefined)
-      download(file.name, Uint8Array.from(atob(file.file), (letter) => letter.charCodeAt(0)))
-      onClose()
-    })
-  }
+  const { problem, run } = useRequest()
+  const save = () => run(async () => {
+    const file = await session.api.exportAccount(next, lock.has_passphrase ? current : undefined)
+    if (await saveFile(file.name, new Blob([fromBase64(file.file)]))) onClose()
+  })
   return (
-    <form className="stack" onSubmit={save}>
+    <Form className="stack" {...checkPassphrase(next, again, lock.has_passphrase ? current : undefined)} onSubmit={save}>
       {lock.has_passphrase && (
         <Field label={t('Current passphrase')} type="password" value={current} onChange={setCurrent} autoComplete="current-password" />
       )}
       <NewPassphrase label={t('Passphrase for the file')} value={next} again={again} onChange={setNext} onAgain={setAgain} />
       <ProblemText problem={problem} />
       <div className="account-buttons">
-        <Button look="primary" type="submit" disabled={busy || !isGood(next, again) || (lock.has_passphrase && current === '')}>{t('Save file')}</Button>
+        <Submit>{t('Save file')}</Submit>
         <Button look="quiet" onClick={onClose}>{t('Cancel')}</Button>
       </div>
-    </form>
+    </Form>
   )
 }
 

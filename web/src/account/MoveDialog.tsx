@@ -8,6 +8,7 @@ import { Button } from '../ui/Button'
 import { CopyButton } from '../ui/Copy'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { AskingDevice } from './AskingDevice'
@@ -71,7 +72,7 @@ function Steps({ state: { devices, setDevices, refresh }, isLocked, asking, onCl
     setLink(await api.beginMove(isLocked ? passphrase : undefined))
     refresh()
   }
-  const begin = () => void run(createLink)
+  const begin = () => run(createLink)
   const decline = () => void run(async () => {
     setDevices(await api.cancelMove())
     setLink(null)
@@ -80,7 +81,7 @@ function Steps({ state: { devices, setDevices, refresh }, isLocked, asking, onCl
   })
   const change = (request: () => Promise<Devices>) => run(async () => setDevices(await request()))
   useEffect(() => {
-    if (beginsAtOnce) begin()
+    if (beginsAtOnce) void begin()
     const look = setInterval(refresh, LOOK_MS)
     return () => clearInterval(look)
   }, []) // oxlint-disable-line
@@ -91,10 +92,10 @@ function Steps({ state: { devices, setDevices, refresh }, isLocked, asking, onCl
       {pending !== undefined && <AskingDevice asking={asking} pending={pending} busy={busy} onConfirm={() => void change(() => api.confirmDevice(pending.code))} onDecline={decline} />}
       {needsCode && hasDeclined && <p role="status">{t('The device was declined, and its link no longer works. None of your data was sent.')}</p>}
       {needsCode && link === null && !isCreating && (
-        <form className="stack" onSubmit={(event) => { event.preventDefault(); begin() }}>
+        <Form className="stack" isIncomplete={isLocked && passphrase === ''} onSubmit={begin}>
           {isLocked && <Field label={t('Passphrase')} type="password" value={passphrase} onChange={setPassphrase} autoComplete="current-password" />}
-          <Button look="primary" type="submit" disabled={busy || (isLocked && passphrase === '')}>{isLocked ? t('Continue') : t('New link')}</Button>
-        </form>
+          <Submit>{isLocked ? t('Continue') : t('New link')}</Submit>
+        </Form>
       )}
       {needsCode && link === null && isCreating && <p className="hint" role="status">{t('Creating link…')}</p>}
       {needsCode && link !== null && (

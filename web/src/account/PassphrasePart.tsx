@@ -1,8 +1,9 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Lock } from '../api/types'
 import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t, type Text } from '../words/words'
 import { useRequest } from './useRequest'
@@ -46,32 +47,34 @@ export function NewPassphrase({ value, again, onChange, onAgain, label, autoFocu
         onChange={onAgain}
         autoComplete="new-password"
         aria-invalid={differ}
-        hint={differ ? t('The passphrases don’t match.') : undefined}
       />
     </>
   )
 }
 
-export const isGood = (value: string, again: string) => [...value].length >= PASSPHRASE_MIN && value === again
+/** Returns what keeps a form with a new passphrase from being submitted. `current` is given if the profile's is needed too. */
+export function checkPassphrase(value: string, again: string, current?: string): { isIncomplete: boolean; obstacle?: string } {
+  const isIncomplete = [value, again, current].includes('')
+  if (again === '') return { isIncomplete }
+  if ([...value].length < PASSPHRASE_MIN) return { isIncomplete, obstacle: t('The passphrase is too short.') }
+  return { isIncomplete, obstacle: value === again ? undefined : t('The passphrases don’t match.') }
+}
 
 function PassphraseForm({ doing, onClose, onDone }: { doing: Doing; onClose: () => void; onDone: () => void }) {
   const session = useSession()
   const [old, setOld] = useState('')
   const [next, setNext] = useState('')
   const [again, setAgain] = useState('')
-  const { problem, busy, run } = useRequest()
-  const ready = (doing === 'set' || old !== '') && (doing === 'remove' || isGood(next, again))
-  const save = (event: FormEvent) => {
-    event.preventDefault()
-    void run(async () => {
-      await session.api.setPassphrase({ ...(doing !== 'set' && { old }), ...(doing !== 'remove' && { new: next }) })
-      session.toast(t(DONE[doing]))
-      onDone()
-      onClose()
-    })
-  }
+  const { problem, run } = useRequest()
+  const check = doing === 'remove' ? { isIncomplete: old === '' } : checkPassphrase(next, again, doing === 'set' ? undefined : old)
+  const save = () => run(async () => {
+    await session.api.setPassphrase({ ...(doing !== 'set' && { old }), ...(doing !== 'remove' && { new: next }) })
+    session.toast(t(DONE[doing]))
+    onDone()
+    onClose()
+  })
   return (
-    <form className="stack" onSubmit={save}>
+    <Form className="stack" {...check} onSubmit={save}>
       {doing !== 'set' && (
         <Field label={t('Current passphrase')} type="password" value={old} onChange={setOld} autoComplete="current-password" autoFocus />
       )}
@@ -81,12 +84,12 @@ function PassphraseForm({ doing, onClose, onDone }: { doing: Doing; onClose: () 
       {doing === 'set' && <p className="hint">{t('After each start, no messages arrive until you enter it. If you forget it, no one can open your chats on this device, not even you.')}</p>}
       <ProblemText problem={problem} />
       <div className="account-buttons">
-        <Button look={doing === 'remove' ? 'danger' : 'primary'} type="submit" disabled={busy || !ready}>
+        <Submit look={doing === 'remove' ? 'danger' : 'primary'}>
           {doing === 'remove' ? t('Remove passphrase') : t('Save')}
-        </Button>
+        </Submit>
         <Button look="quiet" onClick={onClose}>{t('Cancel')}</Button>
       </div>
-    </form>
+    </Form>
   )
 }
 

@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'react'
+import { saveFile } from '../save/save'
 import { useRequest } from './useRequest'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
-import { download } from '../ui/download'
 import { ProblemText } from '../ui/ProblemText'
 import { Qr } from '../ui/Qr'
 import { t } from '../words/words'
@@ -19,7 +19,7 @@ export function QrCode({ text, label, fileName }: { text: string; label: string;
     <>
       <div className={fileName === undefined ? 'qr-large' : 'qr-large qr-above-button'}>{svg !== null && <Qr svg={svg} label={label} />}</div>
       {fileName !== undefined && svg !== null && (
-        <div className="dialog-actions"><Button icon="down" onClick={() => download(`${fileName}.svg`, svg)}>{t('Save for printing')}</Button></div>
+        <div className="dialog-actions"><Button icon="down" onClick={() => void saveFile(`${fileName}.svg`, new Blob([svg], { type: 'image/svg+xml' }))}>{t('Save for printing')}</Button></div>
       )}
     </>
   )

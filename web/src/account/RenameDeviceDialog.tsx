@@ -1,9 +1,9 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Devices, OwnDevice } from '../api/types'
 import { useSession } from '../state/context'
-import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'
@@ -13,17 +13,14 @@ import { useRequest } from './useRequest'
 function NameForm({ device, onDone }: { device: OwnDevice; onDone: (devices: Devices) => void }) {
   const session = useSession()
   const [name, setName] = useState(device.name ?? '')
-  const { problem, busy, run } = useRequest()
-  const save = (event: FormEvent) => {
-    event.preventDefault()
-    void run(async () => onDone(await session.api.renameDevice(device.device, name.trim())))
-  }
+  const { problem, run } = useRequest()
+  const save = () => run(async () => onDone(await session.api.renameDevice(device.device, name.trim())))
   return (
-    <form className="stack" onSubmit={save}>
+    <Form className="stack" isIncomplete={name.trim() === ''} onSubmit={save}>
       <Field label={t('Name of the device')} value={name} onChange={setName} autoComplete="off" />
       <ProblemText problem={problem} />
-      <Button look="primary" type="submit" disabled={busy || name.trim() === ''}>{t('Save')}</Button>
-    </form>
+      <Submit>{t('Save')}</Submit>
+    </Form>
   )
 }
 

@@ -4,6 +4,7 @@ import { DropDialog } from '../files/DropDialog'
 import { sizeText } from '../files/size'
 import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
+import { Choice } from '../ui/Choice'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { useRequest } from './useRequest'
@@ -18,7 +19,7 @@ const choices = (limit: number) => [...LIMITS.filter((each) => Math.abs(each - l
 export function StoragePart() {
   const { api } = useSession()
   const [storage, setStorage] = useState<Storage | null>(null)
-  const { problem, busy, run } = useRequest()
+  const { problem, run } = useRequest()
   const id = useId()
   const [isDropping, setIsDropping] = useState(false)
   useEffect(() => void (isDropping || run(async () => setStorage(await api.storage.read()))), [api, run, isDropping])
@@ -32,9 +33,9 @@ export function StoragePart() {
       <p>{t('Imported chats take {imports}, and messages with their spare room {database}. That is {total} in all.', { imports: sizeText(imports), database: sizeText(database), total: sizeText(total) })}</p>
       <div className="field">
         <label htmlFor={id}>{t('Files can take up to')}</label>
-        <select id={id} className="input" value={storage.limit} disabled={busy} onChange={(event) => change(Number(event.target.value))}>
+        <Choice id={id} value={storage.limit} onChoose={(value) => change(Number(value))}>
           {choices(storage.limit).map((each) => <option key={each} value={each}>{sizeText(each)}</option>)}
-        </select>
+        </Choice>
         <p className="hint">{t('After that, this device only fetches files that you open. Nothing is deleted.')}</p>
       </div>
       <div><Button onClick={() => setIsDropping(true)}>{t('Make room')}</Button></div>

@@ -1,6 +1,6 @@
-import { type FormEvent, useEffect, useRef, useState } from 'react'
-import { Button } from '../ui/Button'
+import { useEffect, useRef, useState } from 'react'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { useRequest } from './useRequest'
@@ -14,21 +14,17 @@ interface WebAppFormProps {
 /** Edits an address of the browser app. The node validates it. */
 export function WebAppForm({ address, hint, onSave }: WebAppFormProps) {
   const [typed, setTyped] = useState<string | null>(null)
-  const { problem, busy, run } = useRequest()
+  const { problem, run } = useRequest()
   const form = useRef<HTMLFormElement>(null)
   useEffect(() => {
     if (problem !== null) form.current?.scrollIntoView?.({ block: 'nearest' }) // it may be the last row of a panel
   }, [problem])
-  const save = (event: FormEvent) => {
-    event.preventDefault()
-    if (typed === null) return
-    void run(async () => {
-      await onSave(typed.trim())
-      setTyped(null)
-    })
-  }
+  const save = () => run(async () => {
+    if (typed !== null) await onSave(typed.trim())
+    setTyped(null)
+  })
   return (
-    <form ref={form} className="stack" onSubmit={save}>
+    <Form ref={form} className="stack" onSubmit={save}>
       <Field
         label={t('Address of the browser app')}
         hint={hint}
@@ -36,7 +32,7 @@ export function WebAppForm({ address, hint, onSave }: WebAppFormProps) {
         value={typed ?? address} onChange={setTyped}
       />
       <ProblemText problem={problem} />
-      {typed !== null && <Button type="submit" aria-disabled={busy}>{t('Save')}</Button>}
-    </form>
+      {typed !== null && <Submit look="plain">{t('Save')}</Submit>}
+    </Form>
   )
 }

@@ -1,8 +1,9 @@
-import { type FormEvent, useEffect, useState } from 'react'
+import { useEffect, useState } from 'react'
 import type { Account, Lock } from '../api/types'
 import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
@@ -49,14 +50,11 @@ export function WordsPart({ account, lock, onDone }: WordsPartProps) {
   const session = useSession()
   const [passphrase, setPassphrase] = useState('')
   const [words, setWords] = useState<string[] | null>(null)
-  const { problem, busy, run } = useRequest()
-  const show = (event: FormEvent) => {
-    event.preventDefault()
-    void run(async () => {
-      setWords(await session.api.words(lock.has_passphrase ? passphrase : undefined))
-      setPassphrase('')
-    })
-  }
+  const { problem, run } = useRequest()
+  const show = () => run(async () => {
+    setWords(await session.api.words(lock.has_passphrase ? passphrase : undefined))
+    setPassphrase('')
+  })
   const saved = async () => {
     if (!(await session.attempt(session.api.setWordsSaved(true)))) return
     setWords(null)
@@ -67,7 +65,7 @@ export function WordsPart({ account, lock, onDone }: WordsPartProps) {
       <h3 id="account-words">{t('Your 24 words')}</h3>
       {!account.has_words && <p>{t('They’re on the device that you used to add this one.')}</p>}
       {account.has_words && words === null && (
-        <form className="stack" onSubmit={show}>
+        <Form className="stack" isIncomplete={lock.has_passphrase && passphrase === ''} onSubmit={show}>
           <p>
             {account.words_saved
               ? t('You’ve written them down. With them, you can recover your account on another device.')
@@ -77,10 +75,10 @@ export function WordsPart({ account, lock, onDone }: WordsPartProps) {
             <Field label={t('Passphrase')} type="password" value={passphrase} onChange={setPassphrase} autoComplete="current-password" />
           )}
           <ProblemText problem={problem} />
-          <Button look={account.words_saved ? 'plain' : 'primary'} type="submit" disabled={busy || (lock.has_passphrase && passphrase === '')}>
+          <Submit look={account.words_saved ? 'plain' : 'primary'}>
             {t('Show words')}
-          </Button>
-        </form>
+          </Submit>
+        </Form>
       )}
       {words !== null && <ShownWords words={words} onSaved={() => void saved()} onHide={() => setWords(null)} />}
     </section>

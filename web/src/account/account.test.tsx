@@ -84,7 +84,7 @@ describe('the account', () => {
   it('asks for the passphrase before it shows the words', async () => {
     const words = vi.fn().mockRejectedValue(wrong)
     show(mine, guarded, { words })
-    expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Show words' }).disabled).toBe(true)
+    expect(screen.getByRole('button', { name: 'Show words' }).getAttribute('aria-disabled')).toBe('true')
     fireEvent.change(screen.getByLabelText('Passphrase', { selector: 'input' }), { target: { value: 'x' } })
     fireEvent.click(screen.getByRole('button', { name: 'Show words' }))
     expect((await screen.findByRole('alert')).textContent).toContain('wrong')
@@ -105,7 +105,7 @@ describe('the account', () => {
     const type = (label: string, value: string) => fireEvent.change(screen.getByLabelText(label), { target: { value } })
     type('New passphrase', 'four random words')
     type('Repeat passphrase', 'four random word')
-    expect(save.disabled).toBe(true)
+    expect(save.getAttribute('aria-disabled')).toBe('true')
     expect(screen.getByText('The passphrases don’t match.')).toBeTruthy()
     type('Repeat passphrase', 'four random words')
     fireEvent.click(save)

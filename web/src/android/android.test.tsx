@@ -4,12 +4,12 @@ import { afterEach, expect, it, vi } from 'vitest'
 import { CLOSED_SINCE, closesNetwork } from '../apps/closed'
 import { Attachments } from '../files/Attachments'
 import { releaseMicrophone, takeMicrophone } from '../files/soundOwner'
+import { saveFile } from '../save/save'
 import { ShareDialog } from '../share/ShareDialog'
 import { canNotify } from '../notifications/notify'
 import { storedDraft } from '../state/storage'
 import { draw } from '../testing/draw'
 import { chat, node } from '../testing/samples'
-import { download } from '../ui/download'
 import { connectToApp, saveInApp } from './android'
 import { StayConnected } from './StayConnected'
 
@@ -48,7 +48,7 @@ function inFakeApp(id: string, answer: Answer) {
 
 it('leaves saving to a browser', () => {
   connectToApp(draw(null).session)
-  expect(saveInApp('a', new Blob(['a']))).toBe(false)
+  expect(saveInApp('a', new Blob(['a']))).toBeNull()
 })
 
 it('asks for no web notifications in the app, and starts no stranger’s mini app there', () => {
@@ -103,7 +103,7 @@ it('saves files one after the other, whole, and tells what became of each', asyn
   })
   const bytes = Uint8Array.from({ length: 300_000 }, (_, at) => at % 251)
   const confirmed: string[] = []
-  act(() => ['declined', 'full', 'a & b.bin'].forEach((each) => download(each, bytes, () => confirmed.push(each))))
+  act(() => ['declined', 'full', 'a & b.bin'].forEach((each) => void saveFile(each, new Blob([bytes])).then((isSaved) => isSaved && confirmed.push(each))))
   await waitFor(() => expect(confirmed).toEqual(['a & b.bin']))
   await waitFor(() => expect(toasts()).toEqual([['full wasn’t saved', 'No space left'], ['a & b.bin is saved', undefined]]))
   expect(asked).toEqual(['save', 'save', 'write', 'abort', 'save', 'write', 'write', 'close'])

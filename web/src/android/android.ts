@@ -27,20 +27,21 @@ function takeShare(port: Port, values: URLSearchParams): void {
   })
 }
 
-/** Saves a file if the page is in the app, whose WebView cannot download a blob. Returns whether it is. */
-export function saveInApp(name: string, content: Blob, onSaved?: () => void): boolean {
-  if (app === null) return false
+/** Saves a file in the app, whose WebView cannot download a blob, and resolves with whether that is done. Returns null outside the app. */
+export function saveInApp(name: string, content: Blob): Promise<boolean> | null {
+  if (app === null) return null
   const { port, session } = app
   const shown = { name: harmlessFileName(name) }
-  port.inTurn((ask) => writeChosen(ask, name, content)).then(
+  return port.inTurn((ask) => writeChosen(ask, name, content)).then(
     (saved) => {
-      if (!saved) return
-      session.toast(t('{name} is saved', shown))
-      onSaved?.()
+      if (saved) session.toast(t('{name} is saved', shown))
+      return saved
     },
-    (error: unknown) => session.report({ code: 'save', title: t('{name} wasn’t saved', shown), detail: error instanceof Error ? error.message : String(error) }),
+    (error: unknown) => {
+      session.report({ code: 'save', title: t('{name} wasn’t saved', shown), detail: error instanceof Error ? error.message : String(error) })
+      return false
+    },
   )
-  return true
 }
 
 /** Has the app keep the microphone when the screen goes off. */

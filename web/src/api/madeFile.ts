@@ -1,10 +1,11 @@
 /** Reads a file that the node makes while it answers: a backup or a saved chat. */
+import { isHomeScreenApp } from '../installed/homeScreen'
 import { keepScreenOn } from '../ui/screenLock'
 import { BlobParts, IN_MEMORY } from './blobParts'
 import { ApiError, nameOf, unreachable } from './request'
 import type { Download, Transport } from './transport'
 
-/** A smaller file is collected, since several releases of iOS have had faults with streamed downloads. */
+/** A smaller file is collected, so that a failure leaves no part of it among the downloads. */
 export const STREAMED_FROM = 4 * IN_MEMORY
 const SLICE = 1024 ** 2
 
@@ -39,7 +40,10 @@ async function stream(beginning: Blob, read: Read, download: Download): Promise<
 }
 /* oxlint-enable no-await-in-loop */
 
-/** Streams a large file to the browser's downloads if the transport can, and collects any other. `onBytes` gets the total so far. */
+/**
+ * Streams a large file to the browser's downloads if the transport can, and collects any other: a share sheet takes only whole ones.
+ * `onBytes` gets the total so far.
+ */
 export async function readMadeFile(transport: Transport, response: Response, signal: AbortSignal, onBytes?: (total: number) => void): Promise<MadeFile> {
   const name = nameOf(response)
   const type = response.headers.get('Content-Type') ?? ''
@@ -55,7 +59,7 @@ export async function readMadeFile(transport: Transport, response: Response, sig
   const releaseScreen = keepScreenOn()
   try {
     const hasEnded = await collect(read, parts, STREAMED_FROM)
-    const download = hasEnded ? null : await transport.openDownload(name, signal)
+    const download = hasEnded || isHomeScreenApp() ? null : await transport.openDownload(name, signal)
     if (download !== null) {
       await stream(parts.finish(type), read, download)
       return { name, content: null }

@@ -1,5 +1,5 @@
-import { type FormEvent, type ReactNode, useId, useState } from 'react'
-import { isGood, NewPassphrase } from '../account/PassphrasePart'
+import { type ReactNode, useId, useState } from 'react'
+import { checkPassphrase, NewPassphrase } from '../account/PassphrasePart'
 import { useRequest } from '../account/useRequest'
 import type { Passphrases } from '../api/backupFile'
 import type { BackupSchedule, Lock } from '../api/types'
@@ -7,6 +7,7 @@ import { useSession } from '../state/context'
 import { formatNumber } from '../text/time'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 
@@ -24,14 +25,11 @@ export function PassphraseForm({ lock, action, children, onSubmit, onCancel }: P
   const [current, setCurrent] = useState('')
   const [next, setNext] = useState('')
   const [again, setAgain] = useState('')
-  const { problem, busy, run } = useRequest()
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    void run(() => onSubmit({ passphrase: next, current: lock.has_passphrase ? current : undefined }))
-  }
+  const { problem, run } = useRequest()
+  const submit = () => run(() => onSubmit({ passphrase: next, current: lock.has_passphrase ? current : undefined }))
   const first = children === undefined
   return (
-    <form className="stack" onSubmit={submit}>
+    <Form className="stack" {...checkPassphrase(next, again, lock.has_passphrase ? current : undefined)} onSubmit={submit}>
       {children}
       {lock.has_passphrase && (
         <Field label={t('Current passphrase')} type="password" value={current} onChange={setCurrent} autoComplete="current-password" autoFocus={first} />
@@ -40,10 +38,10 @@ export function PassphraseForm({ lock, action, children, onSubmit, onCancel }: P
       <p className="hint">{t('Write it down. Without it, no one can open the backup.')}</p>
       <ProblemText problem={problem} />
       <div className="account-buttons">
-        <Button look="primary" type="submit" disabled={busy || !isGood(next, again) || (lock.has_passphrase && current === '')}>{action}</Button>
+        <Submit>{action}</Submit>
         <Button look="quiet" onClick={onCancel}>{t('Cancel')}</Button>
       </div>
-    </form>
+    </Form>
   )
 }
 

@@ -5,10 +5,10 @@ import type { Passphrases } from '../api/backupFile'
 import { ApiError } from '../api/request'
 import type { Backups, Lock } from '../api/types'
 import { sizeText } from '../files/size'
+import { saveFile } from '../save/save'
 import { useCan, useSession } from '../state/context'
 import { fullTime } from '../text/time'
 import { Button } from '../ui/Button'
-import { download } from '../ui/download'
 import { ProblemText } from '../ui/ProblemText'
 import { problemText } from '../words/fromNode'
 import { t } from '../words/words'
@@ -63,9 +63,9 @@ function useSaving(onSaved: () => void) {
     setSaving(request)
     try {
       const file = await api.makeBackup(passphrases, request.signal)
-      const confirm = () => void session.attempt(api.confirmBackup())
-      if (file.content === null) confirm()
-      else download(file.name, file.content, confirm)
+      const isSaved = file.content === null || (await saveFile(file.name, file.content))
+      if (!isSaved) return
+      await session.attempt(api.confirmBackup())
       onSaved()
     } catch (error) {
       // The node breaks the connection if it fails on the way, and then says why.

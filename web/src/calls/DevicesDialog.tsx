@@ -1,6 +1,7 @@
 import { useEffect, useId, useState } from 'react'
 import { useSession } from '../state/context'
 import { storedDevice } from '../state/storage'
+import { Choice } from '../ui/Choice'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'
 import { canChooseSpeaker, canFilm, listDevices } from './devices'
@@ -16,7 +17,7 @@ function useDevices(): MediaDeviceInfo[] {
   return devices
 }
 
-function Choice({ kind, label, all }: { kind: MediaDeviceKind; label: string; all: MediaDeviceInfo[] }) {
+function DeviceChoice({ kind, label, all }: { kind: MediaDeviceKind; label: string; all: MediaDeviceInfo[] }) {
   const { calls } = useSession()
   const id = useId()
   const [chosen, setChosen] = useState(storedDevice.get(kind))
@@ -28,10 +29,10 @@ function Choice({ kind, label, all }: { kind: MediaDeviceKind; label: string; al
   return (
     <div className="field">
       <label htmlFor={id}>{label}</label>
-      <select id={id} className="input" value={devices.some(({ deviceId }) => deviceId === chosen) ? chosen : ''} onChange={(event) => choose(event.target.value)}>
+      <Choice id={id} value={devices.some(({ deviceId }) => deviceId === chosen) ? chosen : ''} onChoose={choose}>
         <option value="">{t('System default')}</option>
         {devices.map((device, at) => <option key={device.deviceId} value={device.deviceId}>{device.label || `${label} ${at + 1}`}</option>)}
-      </select>
+      </Choice>
       {kind === 'videoinput' && devices.length === 0 && <p className="hint">{t('Turn the camera on to choose one.')}</p>}
     </div>
   )
@@ -41,9 +42,9 @@ function Choices() {
   const all = useDevices()
   return (
     <div className="stack call-devices">
-      <Choice kind="audioinput" label={t('Microphone')} all={all} />
-      {canChooseSpeaker() && <Choice kind="audiooutput" label={t('Loudspeaker')} all={all} />}
-      {canFilm() && <Choice kind="videoinput" label={t('Camera')} all={all} />}
+      <DeviceChoice kind="audioinput" label={t('Microphone')} all={all} />
+      {canChooseSpeaker() && <DeviceChoice kind="audiooutput" label={t('Loudspeaker')} all={all} />}
+      {canFilm() && <DeviceChoice kind="videoinput" label={t('Camera')} all={all} />}
     </div>
   )
 }

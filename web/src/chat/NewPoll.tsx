@@ -1,9 +1,9 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import { useSession } from '../state/context'
 import { directionOfField } from '../text/direction'
-import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { t } from '../words/words'
 
 /** Limits of the node. */
@@ -32,13 +32,13 @@ function PollForm({ chat, draft, onChange, onDone }: { chat: string; draft: Draf
   const id = useId()
   const options = linesOf(lines)
   const names: Record<Kind, string> = { one: t('One answer each'), several: t('Several answers'), claim: t('First come, first served') }
-  const send = async (event: FormEvent) => {
-    event.preventDefault()
+  const obstacle = options.length > OPTION_LIMIT ? t('A poll has at most {n} options.', { n: OPTION_LIMIT }) : undefined
+  const send = async () => {
     const more = kind === 'claim' ? { kind: 'claim' as const, limit: Number(places) } : { kind: 'vote' as const, several: kind === 'several' }
     if (await session.attempt(session.api.sendPoll(chat, crypto.randomUUID(), { question: question.trim(), options, ...more }))) onDone()
   }
   return (
-    <form className="stack" onSubmit={(event) => void send(event)}>
+    <Form className="stack" isIncomplete={question.trim() === '' || options.length === 0} obstacle={obstacle} onSubmit={send}>
       <Field label={t('Question or title')} value={question} onChange={(typed) => change({ question: typed })} maxLength={QUESTION_CHARACTERS} required />
       <div className="field">
         <label htmlFor={id}>{t('Options, one on each line')}</label>
@@ -51,8 +51,8 @@ function PollForm({ chat, draft, onChange, onDone }: { chat: string; draft: Draf
         ))}
       </fieldset>
       {kind === 'claim' && <Field label={t('How many people can have each option')} type="number" min={1} max={1000} value={places} onChange={(typed) => change({ places: typed })} required />}
-      <Button look="primary" type="submit" disabled={question.trim() === '' || options.length === 0 || options.length > OPTION_LIMIT}>{t('Send')}</Button>
-    </form>
+      <Submit>{t('Send')}</Submit>
+    </Form>
   )
 }
 

@@ -1,11 +1,11 @@
-import { useEffect, useState } from 'react'
+import { useEffect, useEffectEvent, useState } from 'react'
 import { problemOf } from '../api/request'
 import type { Problem } from '../api/types'
 import { sizeText } from '../files/size'
+import { saveFile } from '../save/save'
 import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
-import { download } from '../ui/download'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 
@@ -15,12 +15,14 @@ function Saving({ chat, onClose }: { chat: string; onClose: () => void }) {
   const [bytes, setBytes] = useState(0)
   const [isDone, setDone] = useState(false)
   const [problem, setProblem] = useState<Problem | null>(null)
+  const giveUp = useEffectEvent(onClose)
   useEffect(() => {
     const controller = new AbortController()
     const save = async () => {
       const { name, content } = await api.exportChat(chat, setBytes, controller.signal)
-      if (content !== null) download(name, content)
-      setDone(true)
+      const isSaved = content === null || (await saveFile(name, content))
+      if (isSaved) setDone(true)
+      else giveUp()
     }
     save().catch((error: unknown) => {
       if (!controller.signal.aborted) setProblem(problemOf(error))

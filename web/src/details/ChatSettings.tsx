@@ -5,6 +5,7 @@ import { useCarriesLargeFiles } from '../state/presence'
 import { isGroup } from '../state/partner'
 import { harmlessLine, harmlessName } from '../text/harmless'
 import { formatNumber, formatDuration } from '../text/time'
+import { Choice } from '../ui/Choice'
 import { Fold } from '../ui/Fold'
 import { fromNode } from '../words/fromNode'
 import { inSentence, t } from '../words/words'
@@ -32,10 +33,10 @@ function Timer({ seconds, onChange }: { seconds: number; onChange: (seconds: num
   }
   return (
     <div className="field">
-      <select aria-label={t('Disappearing messages')} className="input" value={custom ? 'custom' : seconds} onChange={(event) => choose(event.target.value)}>
+      <Choice aria-label={t('Disappearing messages')} value={custom ? 'custom' : seconds} onChoose={choose}>
         {TIMERS.map((each) => <option key={each} value={each}>{timerName(each)}</option>)}
         <option value="custom">{TIMERS.includes(seconds) ? t('Custom time…') : timerName(seconds)}</option>
-      </select>
+      </Choice>
       {custom && <CustomTimer key={seconds} seconds={seconds} onSave={onChange} />}
       <p className="hint">{t('DeMes deletes new messages on every device this long after they’re sent. People can still keep a copy.')}</p>
     </div>
@@ -50,9 +51,9 @@ function Copies({ count, onChange }: { count: number; onChange: (count: number) 
   return (
     <div className="field">
       <label htmlFor={id}>{t('Copies of large files')}</label>
-      <select id={id} className="input" value={count} onChange={(event) => onChange(Number(event.target.value))}>
+      <Choice id={id} value={count} onChoose={(value) => onChange(Number(value))}>
         {[...new Set([...COPIES, count])].toSorted((a, b) => a - b).map((each) => <option key={each} value={each}>{formatNumber(each)}</option>)}
-      </select>
+      </Choice>
       <p className="hint">{t('How many devices keep each file larger than 5 MB. Every device keeps the smaller ones.')}</p>
     </div>
   )

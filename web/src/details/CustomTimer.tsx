@@ -1,5 +1,5 @@
-import { type FormEvent, useState } from 'react'
-import { Button } from '../ui/Button'
+import { useState } from 'react'
+import { Form, Submit } from '../ui/Form'
 import { t, type Text } from '../words/words'
 
 const UNITS: readonly [Text, number][] = [['minutes', 60], ['hours', 3_600], ['days', 86_400], ['weeks', 604_800]]
@@ -14,17 +14,14 @@ export function CustomTimer({ seconds, onSave }: { seconds: number; onSave: (sec
   const [unit, setUnit] = useState(begin)
   const wanted = Number(count) * unit
   const good = Number.isInteger(Number(count)) && wanted > 0 && wanted <= SECONDS_LIMIT
-  const save = (event: FormEvent) => {
-    event.preventDefault()
-    if (good) onSave(wanted)
-  }
+  const obstacle = good || count === '' ? undefined : t('Choose a whole number, and at most a year.')
   return (
-    <form className="custom-timer" onSubmit={save}>
+    <Form className="custom-timer" isIncomplete={count === ''} obstacle={obstacle} onSubmit={() => wanted !== seconds && onSave(wanted)}>
       <input className="input" aria-label={t('Number')} type="number" inputMode="numeric" min="1" step="1" value={count} onChange={(event) => setCount(event.target.value)} />
       <select className="input" aria-label={t('Unit')} value={unit} onChange={(event) => setUnit(Number(event.target.value))}>
         {UNITS.map(([words, length]) => <option key={words} value={length}>{t(words)}</option>)}
       </select>
-      <Button type="submit" disabled={!good || wanted === seconds}>{t('Set')}</Button>
-    </form>
+      <Submit look="plain">{t('Set')}</Submit>
+    </Form>
   )
 }

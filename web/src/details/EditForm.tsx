@@ -1,10 +1,10 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat } from '../api/types'
 import { useSession } from '../state/context'
 import { directionOfField } from '../text/direction'
-import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 
@@ -17,21 +17,19 @@ export function EditForm({ chat, onDone }: { chat: Chat; onDone: () => void }) {
   const id = useId()
   const [typed, setTyped] = useState<{ title?: string; description?: string }>({})
   const { title = chat.title, description = chat.description ?? '' } = typed
-  const { problem, busy, run } = useRequest()
+  const { problem, run } = useRequest()
   const isTooLong = [...description.trim()].length > MAX_DESCRIPTION
-  const save = (event: FormEvent) => {
-    event.preventDefault()
-    void run(async () => {
-      const changes = { title: typed.title?.trim(), description: typed.description?.trim() }
-      if (Object.keys(typed).length > 0) {
-        await session.api.changeChat(chat.id, changes)
-        if (chat.mode === 'provisional') session.toast(t('The group changes when more members are online'))
-      }
-      onDone()
-    })
-  }
+  const obstacle = isTooLong ? t('A description has at most {n} characters.', { n: MAX_DESCRIPTION }) : undefined
+  const save = () => run(async () => {
+    const changes = { title: typed.title?.trim(), description: typed.description?.trim() }
+    if (Object.keys(typed).length > 0) {
+      await session.api.changeChat(chat.id, changes)
+      if (chat.mode === 'provisional') session.toast(t('The group changes when more members are online'))
+    }
+    onDone()
+  })
   return (
-    <form className="stack edit-group" onSubmit={save}>
+    <Form className="stack edit-group" isIncomplete={title.trim() === ''} obstacle={obstacle} onSubmit={save}>
       <Field label={t('Chat name')} value={title} onChange={(value) => setTyped({ ...typed, title: value })} autoComplete="off" />
       <div className="field">
         <label htmlFor={id}>{t('Description')}</label>
@@ -39,10 +37,9 @@ export function EditForm({ chat, onDone }: { chat: Chat; onDone: () => void }) {
           id={id} className="input description-field" rows={3} value={description} dir={directionOfField(description)}
           placeholder={t('What is this chat about?')} onChange={(event) => setTyped({ ...typed, description: event.target.value })}
         />
-        {isTooLong && <p className="inline-problem" role="alert">{t('A description has at most {n} characters.', { n: MAX_DESCRIPTION })}</p>}
       </div>
       <ProblemText problem={problem} />
-      <Button look="primary" type="submit" disabled={busy || isTooLong || title.trim() === ''}>{t('Save')}</Button>
-    </form>
+      <Submit>{t('Save')}</Submit>
+    </Form>
   )
 }

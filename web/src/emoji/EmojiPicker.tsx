@@ -1,4 +1,5 @@
-import { type FormEvent, type KeyboardEvent, useDeferredValue, useMemo, useRef, useState } from 'react'
+import { type KeyboardEvent, useDeferredValue, useMemo, useRef, useState } from 'react'
+import { Form } from '../ui/Form'
 import { t, type Text } from '../words/words'
 import { buttonAt, EmojiGrid, logicalKey, placeAfter, type Section } from './EmojiGrid'
 import { recentEmoji, rememberEmoji, setSkinTone, skinTone, toned, TONES } from './habits'
@@ -85,9 +86,7 @@ export function EmojiPicker({ chosen, onChoose, onUnknown }: PickerProps) {
     rememberEmoji(toned(one, tone))
     onChoose(toned(one, tone))
   }
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    event.stopPropagation() // the composer around it would send
+  const submit = () => {
     const first = sections[0]?.emoji[0]
     if (search === '') return
     if (first === undefined) onUnknown?.(search)
@@ -104,13 +103,13 @@ export function EmojiPicker({ chosen, onChoose, onUnknown }: PickerProps) {
   }
   return (
     <div className="emoji-picker">
-      <form className="emoji-search" onSubmit={submit}>
+      <Form className="emoji-search" onSubmit={submit}>
         <input
           ref={field} className="input" aria-label={t('Find an emoji')} placeholder={t('Find an emoji')} maxLength={48} autoComplete="off" value={typed}
           onChange={(event) => { setTyped(event.target.value); setCurrent(0) }} onKeyDown={enterGrid}
         />
         <ToneChoice tone={tone} onChange={(next) => { setSkinTone(next); setTone(next) }} />
-      </form>
+      </Form>
       {sections.length > 1 && <SectionButtons sections={sections} drawn={shown.length} current={current} onGo={go} />}
       <p className="emoji-status" role="status">{statusOf(set, sections.length === 0)}</p>
       {sections.length > 0 && (

@@ -71,7 +71,7 @@ function Steps({ choice, onClose }: { choice: DropFiles; onClose: () => void }) 
       <ProblemText problem={problem} />
       <div className="dialog-actions">
         {isSecondStep && (
-          <Button look="danger" disabled={busy} onClick={(event) => event.detail < 2 && drop({ ...choice, files: last.map(({ id }) => id), last_copies: true })}>
+          <Button look="danger" disabled={busy} onClick={() => drop({ ...choice, files: last.map(({ id }) => id), last_copies: true })}>
             {t('Remove the last copies too')}
           </Button>
         )}

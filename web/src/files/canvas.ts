@@ -9,15 +9,28 @@ export function encode(canvas: HTMLCanvasElement, type: string, quality?: number
   return new Promise((done) => canvas.toBlob((blob) => done(blob?.type === type ? blob : null), type, quality))
 }
 
-/** Draws a picture with at most so many pixels on its longer side, for a file of a type. */
+/** Every supported browser has a canvas of so many pixels. */
+const SAFE_AREA = 4096 ** 2
+
+/** Reports whether a canvas takes paint. Above its limit, WebKit gives a context that draws nothing and throws nothing (CanvasBase.cpp). */
+function hasBuffer(pen: CanvasRenderingContext2D): boolean {
+  if (pen.canvas.width * pen.canvas.height <= SAFE_AREA) return true
+  pen.fillRect(0, 0, 1, 1)
+  const isPainted = pen.getImageData(0, 0, 1, 1).data[3] !== 0
+  pen.clearRect(0, 0, 1, 1)
+  return isPainted
+}
+
+/** Draws a picture with at most so many pixels on its longer side, for a file of a type. It fails if the browser has no such canvas. */
 export function scaled(picture: Drawable, side: number, type: string): HTMLCanvasElement {
   const scale = Math.min(1, side / longerSide(picture))
-  const source = scale < 0.5 ? scaled(picture, 2 * side, type) : picture // in one large step, some browsers skip pixels
+  const hasRoomForStep = (2 * scale) ** 2 * picture.width * picture.height <= SAFE_AREA
+  const source = scale < 0.5 && hasRoomForStep ? scaled(picture, 2 * side, type) : picture // in one large step, some browsers skip pixels
   const canvas = document.createElement('canvas')
   canvas.width = Math.max(1, Math.round(picture.width * scale))
   canvas.height = Math.max(1, Math.round(picture.height * scale))
   const pen = canvas.getContext('2d')
-  if (pen === null) throw new Error('the browser has no canvas for this picture')
+  if (pen === null || !hasBuffer(pen)) throw new Error('the browser has no canvas for this picture')
   if (type === 'image/jpeg') { // it would make black what is transparent
     pen.fillStyle = 'white'
     pen.fillRect(0, 0, canvas.width, canvas.height)

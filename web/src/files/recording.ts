@@ -64,7 +64,7 @@ async function finishedFile(recording: File, maxBytes: number): Promise<File> {
   return finished.size > maxBytes ? recording : new File([finished], recording.name, { type: recording.type })
 }
 
-/** Firefox would choose Ogg, which Apple plays only from iOS 18.4 on. An empty text leaves it to the browser. */
+/** Firefox would choose Ogg, which `finish` cannot read. An empty text leaves it to the browser. */
 const format = () => (MediaRecorder.isTypeSupported('audio/ogg') ? 'audio/webm' : '')
 
 /** Measures how loud a stream is now, from 0 to 1. Web Audio can be turned off: then it is always 0. */

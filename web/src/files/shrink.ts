@@ -1,4 +1,4 @@
-/** Scales photos down to one letter, so that the node needs no reduced copy of them. They keep their transparency. */
+/** Scales photos down, if possible to one letter, so that the node needs no reduced copy of them. They keep their transparency. */
 import { ApiError } from '../api/request'
 import { t } from '../words/words'
 import { isAnimated } from './animation'
@@ -12,10 +12,14 @@ const AREAS = [2048 * 1536, 1600 * 1200, 1280 * 960, 1024 * 768, 800 * 600, 512 
 const MAX_SIDE = 16_384
 const QUALITY = 0.8
 
-/** Returns the longer sides at which to try a picture, the largest first. */
-export function sidesToTry({ width, height }: Pick<ImageBitmap, 'width' | 'height'>): number[] {
+/** Where a chat carries large files, a photo keeps a longer side of so many pixels, whatever its bytes. */
+const DETAILED_SIDE = 1600
+
+/** Returns the longer sides at which to try a picture, the largest first. None is below `least`, unless the picture's is. */
+export function sidesToTry({ width, height }: Pick<ImageBitmap, 'width' | 'height'>, least = 0): number[] {
   const longer = Math.max(width, height)
-  return [...new Set(AREAS.map((area) => Math.min(Math.round(longer * Math.sqrt(area / width / height)), longer, MAX_SIDE)))]
+  const sideFor = (area: number) => Math.max(least, Math.round(longer * Math.sqrt(area / width / height)))
+  return [...new Set(AREAS.map((area) => Math.min(sideFor(area), longer, MAX_SIDE)))]
 }
 
 const EXTENSIONS = { 'image/jpeg': '.jpg', 'image/webp': '.webp', 'image/png': '.png' }
@@ -37,13 +41,15 @@ async function formatFor(photo: File, drawn: HTMLCanvasElement): Promise<Format>
 
 /**
  * Returns the largest copy of a picture that fits into a letter. A PNG of that size would be tiny, so it may have all that
- * travels by mail. Returns null if the picture is best sent as it is, like an animation of up to `limit` bytes.
+ * travels by mail. If the chat carries large files, the smallest copy need not fit.
+ * Returns null if the picture is best sent as it is, like an animation of up to `limit` bytes.
  */
 async function scaleDown(photo: File, limit: number): Promise<Copy | null> {
   const losesAnimation = await isAnimated(photo)
   if (losesAnimation && photo.size <= limit) return null
   const picture = await pixelsOf(photo)
-  const sides = sidesToTry(picture)
+  const keepsDetail = limit > MAX_MAILED
+  const sides = sidesToTry(picture, keepsDetail ? DETAILED_SIDE : 0)
   const largest = scaled(picture, Math.max(...sides), photo.type)
   picture.close()
   const type = await formatFor(photo, largest)
@@ -53,7 +59,8 @@ async function scaleDown(photo: File, limit: number): Promise<Copy | null> {
     const canvas = side === longerSide(largest) ? largest : scaled(largest, side, type)
     // oxlint-disable-next-line no-await-in-loop
     const content = await encode(canvas, type, QUALITY)
-    if (content === null || content.size > room) continue
+    const isLastResort = keepsDetail && side === sides.at(-1)
+    if (content === null || content.size > (isLastResort ? photo.size : room)) continue
     const file = new File([content], photo.name.replace(/\.\w+$/u, '') + EXTENSIONS[type], { type })
     return { file, width: canvas.width, height: canvas.height, losesAnimation }
   }

@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from 'react'
-import { saveInApp } from '../android/android'
 import { problemOf } from '../api/request'
 import type { ChatFile, Problem } from '../api/types'
+import { saveFile } from '../save/save'
 import { useSession } from '../state/context'
 
 /** A file that the page reads. `url` leads to its content, which only this page can see. */
@@ -60,20 +60,15 @@ export function previewOf({ preview }: ChatFile): string | undefined {
   return `data:image/${formatOf(preview)};base64,${preview}`
 }
 
-/** Lets the browser save a file under its name. */
+/** Saves a loaded file under its name. */
 export function save(url: string, name: string): void {
   const content = contents.get(url)
-  if (content !== undefined && saveInApp(name, content)) return
-  const link = document.createElement('a')
-  link.href = url
-  link.download = name
-  link.click()
+  if (content !== undefined) void saveFile(name, content)
 }
 
 /** Lets the browser save the preview of a file whose original is not here. */
 export function savePreview({ preview = '', name, save_as: legal = name }: ChatFile): void {
   const format = formatOf(preview)
   const content = new Blob([Uint8Array.from(atob(preview), (letter) => letter.charCodeAt(0))], { type: `image/${format}` })
-  const saved = `${legal.replace(/\.\w+$/u, '')}.preview.${format}`
-  if (!saveInApp(saved, content)) save(`data:${content.type};base64,${preview}`, saved)
+  void saveFile(`${legal.replace(/\.\w+$/u, '')}.preview.${format}`, content)
 }

@@ -1,8 +1,9 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 
@@ -18,20 +19,17 @@ interface NameProps {
 
 function NameForm({ name: old = '', onSave, onClose }: NameProps) {
   const [name, setName] = useState(old)
-  const { problem, busy, run } = useRequest()
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    void run(() => onSave(name.trim()).then(onClose))
-  }
+  const { problem, run } = useRequest()
+  const submit = () => run(() => onSave(name.trim()).then(onClose))
   return (
-    <form className="stack" onSubmit={submit}>
+    <Form className="stack" isIncomplete={name.trim() === ''} onSubmit={submit}>
       <Field label={t('Name of the folder')} hint={t('Only you see your folders, on all your devices.')} value={name} onChange={setName} maxLength={NAME_LIMIT} autoComplete="off" required />
       <ProblemText problem={problem} />
       <div className="dialog-actions">
         <Button onClick={onClose}>{t('Cancel')}</Button>
-        <Button look="primary" type="submit" disabled={busy || name.trim() === ''}>{t('Save')}</Button>
+        <Submit>{t('Save')}</Submit>
       </div>
-    </form>
+    </Form>
   )
 }
 

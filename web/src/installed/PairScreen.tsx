@@ -1,9 +1,10 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Problem } from '../api/types'
 import { useSession } from '../state/context'
 import { fragmentOf } from '../text/fragment'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { Logo } from '../ui/Logo'
 import { ProblemText } from '../ui/ProblemText'
 import { tRich, t } from '../words/words'
@@ -44,14 +45,11 @@ export function PairScreen({ problem }: { problem: Problem | null }) {
     history.replaceState(history.state, '', location.pathname)
     setKept(false)
   }
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (!busy) void open(code.trim().length > LONGEST_CODE ? fragmentOf(code) : new URLSearchParams({ pair: code }).toString())
-  }
+  const submit = () => busy || open(code.trim().length > LONGEST_CODE ? fragmentOf(code) : new URLSearchParams({ pair: code }).toString())
   return (
     <main className="welcome">
       {kept ? <HomeScreenSteps onStay={stay} /> : (
-        <form className="card" onSubmit={submit}>
+        <Form className="card" isIncomplete={code.trim() === ''} onSubmit={submit}>
           <Logo />
           <h1>{t('Pair with your computer')}</h1>
           <p>{tRich('On the computer, choose “Open on a phone” in the menu of DeMes, or run {command}. Type the code that it shows.', { command: <code>demes device pair</code> })}</p>
@@ -61,8 +59,8 @@ export function PairScreen({ problem }: { problem: Problem | null }) {
             label={t('Code')} hint={t('Or paste the address from the terminal')} dir="ltr" placeholder="XXXX-XXXX" value={code} onChange={setCode}
             autoComplete="off" autoCapitalize="characters" autoCorrect="off" spellCheck={false}
           />
-          <Button look="primary" type="submit" disabled={code.trim() === ''}>{t('Open')}</Button>
-        </form>
+          <Submit>{t('Open')}</Submit>
+        </Form>
       )}
     </main>
   )

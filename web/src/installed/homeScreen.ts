@@ -2,14 +2,15 @@
  * On an iPhone, only a page on the home screen gets pushes, and that page shares no storage with the browser that added it. So the
  * browser leaves a pairing code unused and in its address, and the home screen starts the page with it.
  */
+import { isIos } from './apple'
 
-export const isInstalled = () => matchMedia('(display-mode: standalone)').matches || (navigator as { standalone?: boolean }).standalone === true
+/** Only Apple's browsers have `standalone`. Safari on a Mac sets it in the Dock, where downloads work. */
+export const isHomeScreenApp = () => (navigator as { standalone?: boolean }).standalone === true && isIos()
 
-/** Whether this is a browser's tab on an iPhone, or on an iPad, which calls itself a Mac. */
-export function needsHomeScreen(): boolean {
-  const { userAgent, maxTouchPoints } = navigator
-  return (/iPhone|iPad/u.test(userAgent) || (userAgent.includes('Macintosh') && maxTouchPoints > 1)) && !isInstalled()
-}
+export const isInstalled = () => matchMedia('(display-mode: standalone)').matches || isHomeScreenApp()
+
+/** Whether this is a browser's tab on an iPhone or iPad. */
+export const needsHomeScreen = () => isIos() && !isInstalled()
 
 export const isKeptForHomeScreen = () => location.hash.startsWith('#pair=') && needsHomeScreen()
 

@@ -1,5 +1,5 @@
 /** A chat's mailbox among its details: the state of each relay, and the choice of relays. */
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Mailbox, Relay } from '../api/types'
 import { ServerChoice } from '../server/ServerChoice'
@@ -9,6 +9,7 @@ import { turnOn } from '../state/mailbox'
 import { harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { fromNode } from '../words/fromNode'
 import { t, type Text } from '../words/words'
@@ -43,24 +44,21 @@ function Relays({ relays, label }: { relays: readonly Relay[]; label: string }) 
   )
 }
 
-function OwnRelays({ relays, busy, onSave }: { relays: readonly Relay[]; busy: boolean; onSave: (urls: string[]) => void }) {
+function OwnRelays({ relays, onSave }: { relays: readonly Relay[]; onSave: (urls: string[]) => unknown }) {
   const id = useId()
   const [text, setText] = useState(relays.map(({ url }) => relayName(url)).join('\n'))
   const urls = text.split(/[\s,]+/u).filter((url) => url !== '')
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    onSave(urls.map((name) => relays.find(({ url }) => relayName(url) === name)?.url ?? name))
-  }
+  const submit = () => onSave(urls.map((name) => relays.find(({ url }) => relayName(url) === name)?.url ?? name))
   return (
-    <form className="field own-relays" onSubmit={submit}>
+    <Form className="field own-relays" isIncomplete={urls.length === 0} onSubmit={submit}>
       <label htmlFor={id}>{t('Addresses of Nostr relays')}</label>
       <textarea
         id={id} className="input" dir="ltr" rows={3} value={text} placeholder="wss://…" spellCheck={false} autoCapitalize="none"
         aria-describedby={`${id}-hint`} onChange={(event) => setText(event.target.value)}
       />
       <p id={`${id}-hint`} className="hint">{t('One on each line, up to five. DeMes tests them first. Invite links name the servers, so send open ones again.')}</p>
-      <Button type="submit" disabled={urls.length === 0} aria-disabled={busy}>{t('Use these servers')}</Button>
-    </form>
+      <Submit look="plain">{t('Use these servers')}</Submit>
+    </Form>
   )
 }
 
@@ -73,13 +71,13 @@ function Choices({ chat, relays, onChange }: { chat: Chat; relays: readonly Rela
   const canConnect = useCan('connections') // without, turning it off would cut this device off for good
   const servers = chat.members.flatMap(({ server }) => server ?? [])
   const isOnlyServer = relays.length === 1 && servers.some((server) => server.in_use) // it has its own button
-  const save = (urls?: string[]) => void (busy || run(async () => onChange(await api.setMailbox(chat.id, urls))))
+  const save = (urls?: string[]) => busy || run(async () => onChange(await api.setMailbox(chat.id, urls)))
   return (
     <>
       {servers.map((server) => <ServerChoice key={server.keeper} chat={chat} server={server} onChange={onChange} />)}
       {on && canConnect && !isOnlyServer && <TurnOff chat={chat} onDone={() => onChange({ relays: [], may_change: true })} />}
-      {!on && agreed && <Button aria-disabled={busy} onClick={() => save()}>{t('Turn on the mailbox')}</Button>}
-      {agreed && <Fold title={t('Choose your own servers')}><OwnRelays relays={relays} busy={busy} onSave={save} /></Fold>}
+      {!on && agreed && <Button aria-disabled={busy} onClick={() => void save()}>{t('Turn on the mailbox')}</Button>}
+      {agreed && <Fold title={t('Choose your own servers')}><OwnRelays relays={relays} onSave={save} /></Fold>}
       {busy && <p role="status" className="hint">{t('Checking servers…')}</p>}
       <ProblemText problem={problem} />
     </>

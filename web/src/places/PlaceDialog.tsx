@@ -1,8 +1,9 @@
-import { type KeyboardEvent, type SyntheticEvent, useId, useState } from 'react'
+import { type KeyboardEvent, useId, useState } from 'react'
 import { inApp } from '../android/port'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { coordinates } from './map'
@@ -41,23 +42,25 @@ interface PlaceProps {
   onClose: () => void
 }
 
+function submitOnEnter(event: KeyboardEvent<HTMLTextAreaElement>): void {
+  if (event.key !== 'Enter' || event.shiftKey || event.nativeEvent.isComposing) return
+  event.preventDefault()
+  event.currentTarget.form?.requestSubmit()
+}
+
 function PlaceForm({ onSend, onClose }: PlaceProps) {
   const id = useId()
   const [pasted, setPasted] = useState('')
   const [label, setLabel] = useState('')
   const { place, problem, readNow } = usePastedPlace(pasted)
   /** Sends only a place that is on the screen. Before that, Enter shows it. */
-  const submit = (event: SyntheticEvent) => {
-    event.preventDefault()
+  const submit = () => {
     if (place === null) return readNow()
     onSend(`${place.text}\n${label.trim()}`.trim())
     return onClose()
   }
-  const submitOnEnter = (event: KeyboardEvent) => {
-    if (event.key === 'Enter' && !event.shiftKey && !event.nativeEvent.isComposing) submit(event)
-  }
   return (
-    <form className="stack" onSubmit={submit}>
+    <Form className="stack" isIncomplete={pasted.trim() === ''} onSubmit={submit}>
       {'geolocation' in navigator && !inApp() && <OwnPosition onFound={setPasted} />}
       <div className="field">
         <label htmlFor={id}>{t('Link of a map, or coordinates')}</label>
@@ -75,9 +78,9 @@ function PlaceForm({ onSend, onClose }: PlaceProps) {
       <Field label={t('Label (optional)')} value={label} onChange={setLabel} maxLength={LABEL_LIMIT} autoComplete="off" />
       <div className="dialog-actions">
         <Button onClick={onClose}>{t('Cancel')}</Button>
-        <Button look="primary" type="submit" disabled={place === null}>{t('Send')}</Button>
+        <Submit aria-disabled={place === null}>{t('Send')}</Submit>
       </div>
-    </form>
+    </Form>
   )
 }
 

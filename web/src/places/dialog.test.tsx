@@ -53,7 +53,7 @@ it('keeps a refusal when an earlier text is answered late', async () => {
   enter()
   await wait(0)
   expect(screen.getByRole('alert').textContent).toContain('This is not a place')
-  expect(screen.getByRole('button', { name: 'Send' })).toHaveProperty('disabled', true)
+  expect(screen.getByRole('button', { name: 'Send' }).getAttribute('aria-disabled')).toBe('true')
   expect(onSend).not.toHaveBeenCalled()
 })
 

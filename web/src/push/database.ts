@@ -21,6 +21,8 @@ export interface PushedEntry {
   count: number
   /** Those that it has seen were read on another device. */
   isRead?: boolean
+  /** When the server sent the newest push, in Unix ms. */
+  atMs?: number
   /** The last excerpt that was shown of each device. */
   shown: Record<string, number>
 }

@@ -1,4 +1,5 @@
 /** Opens and verifies the excerpt in a push (spec/server.md#excerpts). `SealExcerpts` in internal/wire makes it. */
+import { isWebKitBefore } from '../installed/apple'
 import { isKind, type Quote } from '../notifications/quote'
 import { type Bytes, concat, fromBase64, keyOfDevice, utf8 } from '../text/bytes'
 import type { Directory, ExcerptKey } from './database'
@@ -30,6 +31,11 @@ async function decryptWith(key: ExcerptKey, sealed: Bytes): Promise<Bytes> {
 async function isSigned({ chat, from, seq }: Sealed, signature: Bytes, json: Bytes): Promise<boolean> {
   const author = await crypto.subtle.importKey('raw', keyOfDevice(from), 'Ed25519', false, ['verify'])
   return crypto.subtle.verify('Ed25519', author, signature, concat(utf8(`DeMes 1 preview\0${chat}/${from}/${seq}\0`), json))
+}
+
+/** Reports whether this browser can open excerpts. Before Safari 18, a service worker loads no stored key (WebKit's bug 183167). */
+export async function canOpenExcerpts(): Promise<boolean> {
+  return !isWebKitBefore(18, 0) && crypto.subtle.generateKey('Ed25519', false, ['sign']).then(() => true, () => false)
 }
 
 const positive = (value: unknown) => (typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : undefined)

@@ -8,6 +8,10 @@ import { openExcerpt, type Excerpt } from './excerpt'
 /** A call rings for 45 s. The rest allows for a clock that is off. */
 const RINGS_MS = 90_000
 const MAX_COUNT = 1000
+/** A push that is dated further ahead is from a wrong clock, and overtakes no other. */
+const MAX_SKEW_MS = 3_600_000
+
+export type PushData = { json(): unknown } | null
 
 /** The count of a chat in which other devices have read, muted or deleted messages. */
 interface Correction {
@@ -27,6 +31,7 @@ interface Push {
   step?: string
   callBegan?: number
   callEnd?: string
+  atMs?: number
   corrections: Correction[]
 }
 
@@ -41,13 +46,13 @@ function correctionsOf(value: unknown): Correction[] {
   return all.map((one) => ({ chat: textOf(one?.['chat']) ?? '', count: countOf(one?.['count']), isRead: one?.['read'] === true })).filter(({ chat }) => chat !== '')
 }
 
-function parse(data: { json(): unknown } | null): Push {
+function parse(data: PushData): Push {
   try {
     const body = data?.json() as Record<string, unknown>
     return {
       chat: idOf(body['chat']), from: idOf(body['from']), count: countOf(body['count']), seq: numberOf(body['seq']),
       excerpt: textOf(body['preview']), step: textOf(body['step']), callBegan: numberOf(body['call_began_ms']), callEnd: textOf(body['call_end']),
-      corrections: correctionsOf(body['corrections']),
+      corrections: correctionsOf(body['corrections']), atMs: numberOf(body['at_ms']),
     }
   } catch {
     return { count: 0, corrections: [] }
@@ -92,12 +97,12 @@ function nameOf({ chat = '', from = '' }: Push, { chats }: Directory): string | 
 }
 
 /** Records a push for a known chat, in the directory too. Returns the excerpt if there is one to show. */
-async function record({ chat, from, seq, excerpt, count }: Push, directory: Directory, now: number): Promise<Excerpt | undefined> {
+async function record({ chat, from, seq, excerpt, count, atMs }: Push, directory: Directory, now: number): Promise<Excerpt | undefined> {
   if (chat === undefined || !directory.chats.has(chat)) return undefined
   const isSealed = from !== undefined && seq !== undefined && excerpt !== undefined
   const opened = isSealed ? await openExcerpt({ chat, from, seq, excerpt }, directory, now) : undefined
   const before = directory.pushed.get(chat) ?? { count: 0, shown: {} }
-  const after = { ...before, count: count || before.count, shown: { ...before.shown, ...(isSealed && opened !== undefined && { [from]: seq }) } }
+  const after = { ...before, atMs, count: count || before.count, shown: { ...before.shown, ...(isSealed && opened !== undefined && { [from]: seq }) } }
   directory.pushed.set(chat, after)
   return writePushed(chat, after).then(() => opened, () => undefined) // otherwise it could be shown again
 }
@@ -106,7 +111,7 @@ async function record({ chat, from, seq, excerpt, count }: Push, directory: Dire
 async function correct(corrections: Correction[], directory: Directory): Promise<string[]> {
   const corrected = [...directory.chats.keys()].flatMap((id) => corrections.filter(({ chat }) => id.startsWith(chat)).map(({ count, isRead }) => ({ chat: id, count, isRead })))
   await Promise.all(corrected.map(({ chat, count, isRead }) => {
-    const after = { count, isRead, shown: directory.pushed.get(chat)?.shown ?? {} }
+    const after = { shown: {}, ...directory.pushed.get(chat), count, isRead }
     directory.pushed.set(chat, after)
     return writePushed(chat, after).catch(() => undefined) // the next push has it again
   }))
@@ -118,22 +123,37 @@ const heldUnreadIn = (chat: string, { chats, pushed }: Directory) => (pushed.get
 
 const unreadIn = (chat: string, directory: Directory) => heldUnreadIn(chat, directory) + (directory.pushed.get(chat)?.count ?? 0)
 
+const emptyDirectory = (): Directory => ({ keys: [], chats: new Map(), pushed: new Map() })
+
 async function loadDirectory(now: number): Promise<Directory> {
   try {
     const directory = await readDirectory()
     const hasEnded = directory.keys.some(({ endsAt }) => endsAt <= now)
     return hasEnded ? { ...directory, keys: await changeKeys(now) } : directory
   } catch {
-    return { keys: [], chats: new Map(), pushed: new Map() }
+    return emptyDirectory()
   }
 }
 
+function isOvertaken({ chat = '', atMs }: Push, { pushed }: Directory, now: number): boolean {
+  const newest = pushed.get(chat)?.atMs ?? 0
+  return atMs !== undefined && atMs < newest && newest < now + MAX_SKEW_MS
+}
+
 /** Returns the notification for a push. It never fails: Safari ends a subscription whose pushes show nothing. */
-export async function notificationOf(data: { json(): unknown } | null, now = Date.now()): Promise<Pushed> {
+export async function notificationOf(data: PushData, now = Date.now()): Promise<Pushed> {
   const push = parse(data)
   const directory = await loadDirectory(now)
+  if (isOvertaken(push, directory, now)) return { ...describe(push, directory, now), isOvertaken: true }
   const read = await correct(push.corrections, directory)
   const excerpt = await record(push, directory, now)
+  return { ...describe(push, directory, now, excerpt), read: read.filter((chat) => chat !== push.chat) }
+}
+
+/** Returns a notification from the push alone, without names and without a number for the icon. */
+export const plainNotificationOf = (data: PushData): Pushed => ({ ...describe(parse(data), emptyDirectory(), Date.now()), badge: undefined })
+
+function describe(push: Push, directory: Directory, now: number, excerpt?: Excerpt): Pushed {
   const { lang, t } = translator(directory.settings?.language)
   const entry = directory.chats.get(push.chat ?? '')
   const sender = { who: nameOf(push, directory), isTitle: entry?.isPair ?? true }
@@ -144,6 +164,6 @@ export async function notificationOf(data: { json(): unknown } | null, now = Dat
   return {
     chat: push.chat, title: entry === undefined ? sender.who : entry.title, body, lang, sentAt: excerpt?.sentAt,
     silent: directory.settings?.sound === false || push.callEnd === 'elsewhere',
-    badge: counts.reduce((sum, n) => sum + n, isNewChat ? 1 : 0), read: read.filter((chat) => chat !== push.chat),
+    badge: counts.reduce((sum, n) => sum + n, isNewChat ? 1 : 0),
   }
 }

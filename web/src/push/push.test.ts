@@ -9,6 +9,7 @@ import { notificationOf } from './notification'
 import { changeKeys, type ChatEntry, eraseDirectory, readDirectory, type Settings, writeChats } from './database'
 import { CURVE } from './hpke'
 import { renewExcerptKey } from './excerptKeys'
+import { MAX_WAIT_MS, pushQueue } from './queue'
 import { closeReadNotifications, DirectoryWriter } from './sync'
 import vector from './vector.json'
 
@@ -32,7 +33,11 @@ const push = (body: unknown, now = NOW) => notificationOf({ json: () => body }, 
 const textOf = async (body: unknown, now = NOW) => (await push(body, now)).body?.replace(/[\u2066-\u2069]/gu, '')
 
 beforeEach(eraseDirectory)
-afterEach(() => vi.restoreAllMocks())
+afterEach(() => {
+  vi.useRealTimers()
+  vi.unstubAllGlobals()
+  vi.restoreAllMocks()
+})
 
 it('shows chat, author and text, and counts for the badge', async () => {
   await prepare()
@@ -125,7 +130,38 @@ it('shows a push also without its database', async () => {
   expect(await push(sealed)).toMatchObject({ chat, body: 'New message' })
 })
 
-it('keeps one card for a chat where tags replace nothing', async () => {
+// WebKit's bug 315804: a suspended page can hold a transaction for half an hour.
+it('shows every push in time while the storage is blocked', async () => {
+  vi.useFakeTimers()
+  vi.spyOn(indexedDB, 'open').mockReturnValue(new EventTarget() as IDBOpenDBRequest)
+  const bodies: unknown[] = []
+  const show = pushQueue(async ({ body }) => void bodies.push(body))
+  for (const body of [{ count: 2 }, { count: 3 }, { call_began_ms: Date.now() }]) void show({ json: () => ({ chat, ...body }) })
+  await vi.advanceTimersByTimeAsync(MAX_WAIT_MS)
+  expect(bodies).toEqual(['2 new messages', '3 new messages', 'Incoming call'])
+})
+
+// Firebase promises no order of messages.
+it('counts nothing of a push that a later one has overtaken', async () => {
+  await prepare()
+  await push({ chat, from: other, count: 5, at_ms: NOW })
+  expect(await push({ chat, from: other, count: 3, at_ms: NOW - 4_000 })).toMatchObject({ isOvertaken: true, badge: 7 })
+  expect(await push({ chat, from: other, count: 1, at_ms: NOW + DAY })).not.toHaveProperty('isOvertaken')
+  expect(await push({ chat, from: other, count: 2, at_ms: NOW + 4_000 })).not.toHaveProperty('isOvertaken') // the server's clock was wrong
+})
+
+// Chromium's platform_notification_context_impl.cc deletes what is stored but not yet displayed.
+it('does not ask Chromium for its cards', async () => {
+  vi.stubGlobal('navigator', { userAgent: 'Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 Chrome/140.0.0.0' })
+  const registration = { showNotification: vi.fn(), getNotifications: vi.fn() }
+  await showNotification(registration as unknown as ServiceWorkerRegistration, 'first', { tag: 'a' }, chat)
+  expect(registration.getNotifications).not.toHaveBeenCalled()
+  expect(registration.showNotification.mock.lastCall?.[1]).not.toHaveProperty('navigate')
+})
+
+// WebKit follows `navigate` without the service worker (WKWebsiteDataStore.mm).
+it('keeps one card for a chat on an iPhone, which leads to that chat', async () => {
+  vi.stubGlobal('navigator', { userAgent: 'Mozilla/5.0 (iPhone; CPU iPhone OS 18_4 like Mac OS X) AppleWebKit/605.1.15' })
   const cards = new Set<object>()
   const registration = {
     showNotification: async (title: string, options: object) => {
@@ -136,8 +172,8 @@ it('keeps one card for a chat where tags replace nothing', async () => {
   } as unknown as ServiceWorkerRegistration
   await showNotification(registration, 'first', { tag: 'a' })
   await showNotification(registration, 'other', { tag: 'b' })
-  await showNotification(registration, 'second', { tag: 'a' })
-  expect([...cards]).toMatchObject([{ title: 'other' }, { title: 'second' }])
+  await showNotification(registration, 'second', { tag: 'a' }, chat)
+  expect([...cards]).toMatchObject([{ title: 'other' }, { title: 'second', navigate: `${location.origin}/#chat=${chat}` }])
 })
 
 /** A node with excerpts turned on. */

@@ -10,6 +10,7 @@ import { displayName, displayNames } from '../text/namesakes'
 import { hidesText } from '../webapp/wakeState'
 import { currentLanguage } from '../words/words'
 import { type ChatEntry, eraseDirectory, type Settings, writeChats } from './database'
+import { canOpenExcerpts } from './excerpt'
 import { renewExcerptKey } from './excerptKeys'
 
 const isMember = ({ phase }: Chat) => phase !== 'left' && phase !== 'removed'
@@ -38,12 +39,13 @@ export class DirectoryWriter {
   async reload(): Promise<void> {
     const [wake, { show, sound }] = await Promise.all([this.#api.wake.get(), this.#api.notifications()])
     const settings = wake.on ? { show, sound, language: currentLanguage() } : null
-    const hasKey = wake.previews === 'on' && show === 'text'
+    const showsText = show === 'text' && (await canOpenExcerpts())
+    const hasKey = wake.previews === 'on' && showsText
     this.#isStale ||= JSON.stringify(settings) !== JSON.stringify(this.#settings) || hasKey !== this.#hasKey
     this.#settings = settings
     this.#hasKey = hasKey
-    hidesText.set(show !== 'text')
-    await renewExcerptKey(this.#api, wake, show === 'text')
+    hidesText.set(!showsText)
+    await renewExcerptKey(this.#api, wake, showsText)
   }
 
   async write({ gate, isStale, rooms }: State): Promise<void> {

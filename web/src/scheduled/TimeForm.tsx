@@ -1,9 +1,10 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import { directionOfField } from '../text/direction'
 import { dayKey, fullTime } from '../text/time'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 
@@ -34,20 +35,17 @@ export function TimeForm({ text: given, at, action, onSubmit, onCancel }: TimeFo
   const [text, setText] = useState(given)
   const [initial] = useState(() => inField(new Date(at ?? Date.now() + HOUR_MS)))
   const [time, setTime] = useState(initial)
-  const { problem, busy, run } = useRequest()
+  const { problem, run } = useRequest()
   const date = new Date(time)
   const chosen = at !== undefined && time === initial ? at : date.getTime() > Date.now() ? date.toISOString() : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (chosen !== null) void run(() => onSubmit(text.trim(), chosen))
-  }
+  const submit = () => chosen !== null && run(() => onSubmit(text.trim(), chosen))
   return (
-    <form className="stack" onSubmit={submit}>
+    <Form className="stack" isIncomplete={text.trim() === ''} obstacle={chosen === null ? t('Choose a time in the future.') : undefined} onSubmit={submit}>
       <div className="field">
         <label htmlFor={id}>{t('Text')}</label>
         <textarea id={id} className="input" rows={3} dir={directionOfField(text)} value={text} onChange={(event) => setText(event.target.value)} required />
       </div>
-      <Field label={t('Send at')} type="datetime-local" value={time} onChange={setTime} hint={chosen === null ? t('Choose a time in the future.') : fullTime(chosen)} required />
+      <Field label={t('Send at')} type="datetime-local" value={time} onChange={setTime} hint={chosen === null ? undefined : fullTime(chosen)} required />
       <div className="scheduled-actions">
         <Button onClick={() => setTime(inField(new Date(Date.now() + HOUR_MS)))}>{t('In an hour')}</Button>
         <Button onClick={() => setTime(inField(tomorrowMorning()))}>{t('Tomorrow morning')}</Button>
@@ -56,8 +54,8 @@ export function TimeForm({ text: given, at, action, onSubmit, onCancel }: TimeFo
       <ProblemText problem={problem} />
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('Cancel')}</Button>
-        <Button look="primary" type="submit" disabled={busy || chosen === null || text.trim() === ''}>{action}</Button>
+        <Submit>{action}</Submit>
       </div>
-    </form>
+    </Form>
   )
 }

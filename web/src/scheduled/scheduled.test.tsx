@@ -31,7 +31,7 @@ it('changes the text of an overdue message without sending it, and takes no past
   const time = screen.getByLabelText<HTMLInputElement>('Send at')
   const { value } = time
   fireEvent.change(time, { target: { value: '2021-01-01T08:00' } })
-  expect(screen.getByText<HTMLButtonElement>('Save').disabled).toBe(true)
+  expect(screen.getByText('Save').getAttribute('aria-disabled')).toBe('true')
   fireEvent.change(time, { target: { value } })
   fireEvent.change(screen.getByLabelText('Text'), { target: { value: 'sorry' } })
   fireEvent.submit(time)

@@ -1,9 +1,10 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Server } from '../api/types'
 import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { t, tRich } from '../words/words'
 import { useHomeServer } from './HomeServer'
@@ -35,10 +36,7 @@ export function AddServer({ chat, onAdded }: { chat: Chat; onAdded?: () => void 
     setLink(text)
     setChecked(null)
   }
-  const check = (event: FormEvent) => {
-    event.preventDefault()
-    if (!busy) void run(async () => setChecked(await session.api.checkSetupLink(link)))
-  }
+  const check = () => run(async () => setChecked(await session.api.checkSetupLink(link)))
   const add = async () => {
     await session.api.addServer(chat.id, link.trim())
     changeLink('')
@@ -46,11 +44,11 @@ export function AddServer({ chat, onAdded }: { chat: Chat; onAdded?: () => void 
   }
   return (
     <div className="stack">
-      <form className="stack" onSubmit={check}>
+      <Form className="stack" isIncomplete={!hasLink} onSubmit={check}>
         <Field label={t('Setup link')} dir="ltr" value={link} onChange={changeLink} autoComplete="off" spellCheck={false} />
         <p className="hint">{tRich('A new server prints one. Otherwise run {command} there. A lost server of the same name is replaced.', { command: <code dir="ltr">demes node setup-link</code> })}</p>
-        <Button type="submit" disabled={!hasLink} aria-disabled={busy}>{t('Continue')}</Button>
-      </form>
+        <Submit look="plain">{t('Continue')}</Submit>
+      </Form>
       {server !== null && <Confirmation server={server} takesFocus={hasLink} busy={busy} onAgree={() => void (busy || run(add))} />}
       {busy && <p role="status" className="hint">{t('Checking the server…')}</p>}
       <ProblemText problem={problem} />

@@ -1,12 +1,12 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Node } from '../api/types'
 import { OwnPictureButtons } from '../members/OwnPicture'
 import { useSession } from '../state/context'
 import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
-import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { Fold } from '../ui/Fold'
+import { Form, Submit } from '../ui/Form'
 import { t } from '../words/words'
 
 function RenameForm({ name }: { name: string }) {
@@ -14,8 +14,7 @@ function RenameForm({ name }: { name: string }) {
   const [typed, setTyped] = useState<string | null>(null)
   const next = (typed ?? name).trim()
   const canSave = next !== '' && next !== name
-  const save = async (event: FormEvent) => {
-    event.preventDefault()
+  const save = async () => {
     if (!canSave) return
     const isSaved = await session.rename(next)
     if (!isSaved) return
@@ -23,10 +22,10 @@ function RenameForm({ name }: { name: string }) {
     session.toast(t('Your name is changed'))
   }
   return (
-    <form onSubmit={(event) => void save(event)} className="stack">
+    <Form className="stack" isIncomplete={next === ''} onSubmit={save}>
       <Field label={t('Your name')} hint={t('Other members see this name.')} value={typed ?? name} onChange={setTyped} autoComplete="off" />
-      <Button look={canSave ? 'primary' : 'plain'} type="submit" aria-disabled={!canSave}>{t('Save')}</Button>
-    </form>
+      <Submit look={canSave ? 'primary' : 'plain'}>{t('Save')}</Submit>
+    </Form>
   )
 }
 

@@ -5,6 +5,7 @@ import { ChatScreen } from '../chat/ChatScreen'
 import { useDesktop } from '../desktop/useDesktop'
 import { usePush } from '../installed/usePush'
 import { MailOffWarning } from '../mailbox/MailOffWarning'
+import { waitingFiles } from '../save/shareSheet'
 import { HomeServerQuestion } from '../server/HomeServer'
 import { hasQuit, isRemote } from '../state/desktop'
 import { chatTitle } from '../state/directory'
@@ -33,6 +34,7 @@ import { isWebapp } from '../webapp/site'
 import { type DialogName, useShortcuts } from './useShortcuts'
 import { useWatching } from './useWatching'
 
+const ReadyFile = later(async () => (await import('../save/ReadyFile')).ReadyFile)
 const Welcome = later(async () => (await import('../welcome/Welcome')).Welcome)
 const SignInScreen = later(async () => (await import('./SignInScreen')).SignInScreen)
 const PairScreen = later(async () => (await import('../installed/PairScreen')).PairScreen)
@@ -150,6 +152,11 @@ function Opening() {
   )
 }
 
+function FileToSave() {
+  const [waiting] = waitingFiles.useValue()
+  return waiting !== undefined && <ReadyFile key={waiting.file.name} waiting={waiting} />
+}
+
 export function App() {
   const gate = useStore((state) => state.gate)
   const quit = useStore(hasQuit)
@@ -169,6 +176,7 @@ export function App() {
       <ConnectionPill />
       {quit ? <QuitScreen /> : screens[gate.kind]()}
       <HomeServerQuestion />
+      <FileToSave />
       <Toasts />
     </Pictures>
   )

@@ -1,9 +1,9 @@
-import { type FormEvent, useRef, useState } from 'react'
+import { useRef, useState } from 'react'
 import type { Problem } from '../api/types'
 import { QuitButton } from '../desktop/Quit'
-import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { Fold } from '../ui/Fold'
+import { Form, Submit } from '../ui/Form'
 import { Logo } from '../ui/Logo'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
@@ -17,9 +17,7 @@ export function PassphraseScreen() {
   const [busy, setBusy] = useState(false)
   const [problem, setProblem] = useState<Problem | null>(null)
   const form = useRef<HTMLFormElement>(null)
-  const unlock = async (event: FormEvent) => {
-    event.preventDefault()
-    if (busy || passphrase === '') return
+  const unlock = async () => {
     setBusy(true)
     setProblem(null)
     const wrong = await session.unlock(passphrase)
@@ -29,7 +27,7 @@ export function PassphraseScreen() {
   }
   return (
     <main className="welcome">
-      <form className="card" ref={form} onSubmit={(event) => void unlock(event)} aria-busy={busy}>
+      <Form className="card" ref={form} isIncomplete={passphrase === ''} onSubmit={unlock} aria-busy={busy}>
         <Logo className={busy ? 'logo logo-turning' : 'logo'} />
         <h1>{t('DeMes is locked')}</h1>
         <p className="hint">{t('No messages arrive until you enter your passphrase. Don’t let the browser save it.')}</p>
@@ -43,11 +41,11 @@ export function PassphraseScreen() {
           autoFocus
         />
         <ProblemText problem={problem} />
-        <Button look="primary" type="submit" aria-disabled={busy || passphrase === ''}>
+        <Submit>
           {busy ? t('Unlocking…') : t('Unlock')}
-        </Button>
+        </Submit>
         <Fold title={t('Forgot your passphrase?')}><StartAgain /></Fold>
-      </form>
+      </Form>
       <QuitButton />
     </main>
   )

@@ -1,10 +1,10 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Problem } from '../api/types'
 import { storedChat } from '../state/storage'
 import { fragmentOf } from '../text/fragment'
-import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { Fold } from '../ui/Fold'
+import { Form, Submit } from '../ui/Form'
 import { later } from '../ui/later'
 import { Logo } from '../ui/Logo'
 import { ProblemText } from '../ui/ProblemText'
@@ -28,16 +28,15 @@ export function SignInScreen({ problem }: { problem: Problem | null }) {
   const session = useSession()
   const [address, setAddress] = useState('')
   const [before, setBefore] = useState(problem)
-  const open = (event: FormEvent) => {
-    event.preventDefault()
+  const open = () => {
     setBefore(problem)
-    void session.open(fragmentOf(address))
+    return session.open(fragmentOf(address))
   }
   // That this browser is not signed in is only news after an attempt.
   const refused = problem?.code === 'unauthorized'
   return (
     <main className="welcome">
-      <form className="card" onSubmit={open}>
+      <Form className="card" isIncomplete={address.trim() === ''} onSubmit={open}>
         <Logo />
         <h1>{t('Sign in to DeMes')}</h1>
         <p>
@@ -61,9 +60,9 @@ export function SignInScreen({ problem }: { problem: Problem | null }) {
             autoComplete="off"
             spellCheck={false}
           />
-          <Button type="submit" disabled={address.trim() === ''}>{t('Open')}</Button>
+          <Submit look="plain">{t('Open')}</Submit>
         </Fold>
-      </form>
+      </Form>
     </main>
   )
 }

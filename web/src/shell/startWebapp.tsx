@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react'
 import type { Root } from 'react-dom/client'
 import { deferredTransport } from '../api/deferred'
+import { isOutdatedIos } from '../installed/apple'
 import { addIcons, addManifest, needsHomeScreen } from '../installed/homeScreen'
 import { ScreenKeeper } from '../lastScreen/keeper'
 import { type LastScreen, showLastScreen } from '../lastScreen/screen'
@@ -33,7 +34,7 @@ import { readSite } from '../webapp/site'
 import { acquireTab, takeOverTab } from '../webapp/tabLock'
 import { portTransport } from '../webapp/transport'
 import { applyUpdate, cacheThisVersion, isCached, watchForUpdates } from '../webapp/updates'
-import { keepWakeCurrent } from '../webapp/wake'
+import { keepWakeCurrent, openChatInAddress } from '../webapp/wake'
 import { restoring } from '../welcome/restoring'
 
 /** Set across a reload by which a tab takes the node back. */
@@ -99,6 +100,7 @@ class Webapp {
     // Not earlier: Chromium fetches these at a time of its own, and a fetch restarts the old worker and stalls the update.
     addManifest(location.hash !== '')
     addIcons()
+    if (!isReturning && isOutdatedIos()) return this.#show(<Refusal why="old ios" invitation={null} />)
     const usable = await this.#refuseIfUnusable(invitation)
     if (!isReturning && needsHomeScreen()) await this.#guideToHomeScreen(usable)
     const obstacle = isReturning ? null : await storageObstacle(this.#site.bytes)
@@ -234,6 +236,7 @@ class Webapp {
 
   /** Handles a link that is opened in this tab, which does not load the page again. */
   #followAddress(): void {
+    if (this.#session !== null && openChatInAddress(this.#session)) return void clearAddress()
     const invitation = findInvitation(location.hash)
     const isMove = hasMoveLink(location.hash)
     if (invitation === null && !isMove && !hasSetupLink(location.hash)) return

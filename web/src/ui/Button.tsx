@@ -1,13 +1,15 @@
-import type { ComponentProps } from 'react'
+import type { ComponentProps, MouseEvent } from 'react'
 import { Icon, type IconName } from './Icon'
 
 type Look = 'plain' | 'primary' | 'quiet' | 'danger'
 
 type ButtonProps = ComponentProps<'button'> & { look?: Look; icon?: IconName }
 
-export function Button({ look = 'plain', icon, className = '', children, type = 'button', ...rest }: ButtonProps) {
+/** The second click of a double click does nothing, also on a button that has just taken the first one's place. */
+export function Button({ look = 'plain', icon, className = '', children, type = 'button', onClick, ...rest }: ButtonProps) {
+  const click = (event: MouseEvent<HTMLButtonElement>) => (event.detail > 1 ? event.preventDefault() : onClick?.(event))
   return (
-    <button type={type} className={`button button-${look} ${className}`} {...rest}>
+    <button type={type} className={`button button-${look} ${className}`} onClick={click} {...rest}>
       {icon !== undefined && <Icon name={icon} />}
       {children}
     </button>

@@ -1,6 +1,6 @@
 /** A modal dialog. */
 import { Dialog as Base } from '@base-ui/react/dialog'
-import { type ReactNode, type RefObject, useRef } from 'react'
+import { type ReactNode, type RefObject, type SyntheticEvent, useRef } from 'react'
 import { t } from '../words/words'
 import { Boundary } from './Boundary'
 import { IconButton } from './Button'
@@ -30,11 +30,17 @@ export function Dialog({ open, onClose, title, description, shape = 'card', firs
     if (isFocusElsewhere(popup.current)) return false
     return (last === undefined || isTouchScreen() ? null : document.querySelector<HTMLElement>(last)) ?? true
   }
+  /** It stays on the screen for a moment after it has closed, and must not act again. */
+  const ignoreIfClosed = (event: SyntheticEvent) => {
+    if (open) return
+    event.preventDefault()
+    event.stopPropagation()
+  }
   return (
     <Base.Root open={open} onOpenChange={(next) => !next && onClose()}>
       <Base.Portal>
         <Base.Backdrop className="backdrop" />
-        <Base.Popup ref={popup} className={`dialog dialog-${shape}`} initialFocus={focus} finalFocus={focusAfter}>
+        <Base.Popup ref={popup} className={`dialog dialog-${shape}`} initialFocus={focus} finalFocus={focusAfter} onClickCapture={ignoreIfClosed} onSubmitCapture={ignoreIfClosed}>
           <header className="dialog-head">
             <Base.Title className="dialog-title">{title}</Base.Title>
             <Base.Close render={<IconButton label={t('Close')} icon="close" className="dialog-close" />} />

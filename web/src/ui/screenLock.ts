@@ -10,18 +10,23 @@ function renew(): void {
   held = mayRequest ? navigator.wakeLock.request('screen').catch(() => undefined) : undefined
 }
 
+/** WebKit grants a page's first lock only just after a tap. */
+const retry = () => void held?.then((lock) => lock ?? renew())
+
 /** Keeps the screen on until the returned function is called, and for as long as any other caller does. */
 export function keepScreenOn(): () => void {
   const holder = Symbol()
   holders.add(holder)
   if (holders.size === 1) {
     document.addEventListener('visibilitychange', renew)
+    document.addEventListener('click', retry)
     renew()
   }
   return () => {
     holders.delete(holder)
     if (holders.size > 0) return
     document.removeEventListener('visibilitychange', renew)
+    document.removeEventListener('click', retry)
     renew()
   }
 }

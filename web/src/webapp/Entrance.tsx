@@ -1,8 +1,9 @@
 /** The screens on which a visitor says what they have come for, and who they are. */
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import { keepsList } from '../server/trust'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { t } from '../words/words'
 import { findInvitation, type Invitation } from './invite'
 import { mayBeEvicted } from './persistence'
@@ -30,8 +31,7 @@ export function Invited({ invitation: { link, inviter }, mayRestore = false, onC
 function PasteInvite({ onChoose, onBack }: { onChoose: (wish: Wish) => void; onBack: () => void }) {
   const [text, setText] = useState('')
   const [refused, setRefused] = useState<Invitation | 'no invite' | null>(null)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     const invitation = findInvitation(text)
     if (invitation?.problem === null) onChoose({ kind: 'join', link: invitation.link })
     else if (hasSetupLink(text)) onChoose({ kind: 'setup', link: text })
@@ -41,10 +41,10 @@ function PasteInvite({ onChoose, onBack }: { onChoose: (wish: Wish) => void; onB
   if (refused?.problem) return <Refusal why={refused.problem} invitation={refused} onSkip={onBack} />
   return (
     <Screen title="Paste an invite">
-      <form onSubmit={submit}>
+      <Form isIncomplete={text.trim() === ''} onSubmit={submit}>
         <Field label={t('Invite link')} dir="ltr" value={text} onChange={setText} autoComplete="off" spellCheck={false} autoFocus />
-        <Button look="primary" type="submit" disabled={text.trim() === ''}>{t('Continue')}</Button>
-      </form>
+        <Submit>{t('Continue')}</Submit>
+      </Form>
       <Button look="quiet" onClick={onBack}>{t('Back')}</Button>
     </Screen>
   )
@@ -75,13 +75,10 @@ export function NameForm({ starts, byServer = false, onSubmit }: { starts: boole
   const [name, setName] = useState('')
   const [title, setTitle] = useState(starts && byServer ? t('Family') : '')
   const isComplete = name.trim() !== '' && (!starts || title.trim() !== '')
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (isComplete) onSubmit({ name: name.trim(), title: title.trim() })
-  }
+  const submit = () => onSubmit({ name: name.trim(), title: title.trim() })
   return (
     <Screen title={starts ? 'Start a chat' : 'Join a chat'}>
-      <form onSubmit={submit}>
+      <Form isIncomplete={!isComplete} onSubmit={submit}>
         <Field label={t('Your name')} value={name} onChange={setName} maxLength={MAX_NAME} autoComplete="nickname" autoFocus />
         {starts && <Field label={t('Chat name')} placeholder={t('Saturday hike')} value={title} onChange={setTitle} maxLength={MAX_TITLE} autoComplete="off" />}
         <div id="consent" className="stack">
@@ -95,8 +92,8 @@ export function NameForm({ starts, byServer = false, onSubmit }: { starts: boole
           <p className="hint">{t('In a browser, DeMes comes from a website. Whoever controls that site could read this chat.')}</p>
           {mayBeEvicted.useValue() && <p className="hint"><strong>{t('This browser may delete your chats. A private window always does.')}</strong></p>}
         </div>
-        <Button look="primary" type="submit" aria-describedby="consent" disabled={!isComplete}>{starts ? t('Agree and start') : t('Agree and join')}</Button>
-      </form>
+        <Submit aria-describedby="consent">{starts ? t('Agree and start') : t('Agree and join')}</Submit>
+      </Form>
       <DownloadBar />
     </Screen>
   )

@@ -1,5 +1,5 @@
 /** What follows when somebody opens a server's setup link: a new chat on it, or the server for a chat that exists. */
-import { type FormEvent, useCallback, useEffect, useRef, useState } from 'react'
+import { useCallback, useEffect, useRef, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Server } from '../api/types'
 import { hostOf, serverTrust } from '../server/trust'
@@ -9,6 +9,7 @@ import { canAddServer } from '../state/rights'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { shared } from '../ui/shared'
 import { t, tRich } from '../words/words'
@@ -32,17 +33,14 @@ function Targets({ server, onChoose }: { server: Server; onChoose: (target: Targ
   const [title, setTitle] = useState('')
   const rooms = useStore((state) => state.rooms)
   const chats = Object.values(rooms).map(({ chat }) => chat).filter((chat) => isCurrentGroup(chat) && canAddServer(chat, chat.me, server.origin))
-  const start = (event: FormEvent) => {
-    event.preventDefault()
-    onChoose({ title: title.trim() })
-  }
+  const start = () => onChoose({ title: title.trim() })
   return (
-    <form className="stack server-words" onSubmit={start}>
+    <Form className="stack server-words" isIncomplete={title.trim() === ''} onSubmit={start}>
       <p className="hint">{tRich('Server at {host}', { host: <bdi>{hostOf(server)}</bdi> })}. {serverTrust(server)}</p>
       {chats.map((chat) => <Button key={chat.id} onClick={() => onChoose(chat)}>{t('Use it for “{title}”', { title: chatTitle(rooms, chat) })}</Button>)}
       <Field label={t('Chat name')} value={title} onChange={setTitle} autoComplete="off" />
-      <Button type="submit" disabled={title.trim() === ''}>{t('Start a new chat there')}</Button>
-    </form>
+      <Submit look="plain">{t('Start a new chat there')}</Submit>
+    </Form>
   )
 }
 

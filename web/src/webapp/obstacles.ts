@@ -2,7 +2,7 @@
 import { STORAGE_PROBE, trusted } from '../ui/workers'
 import { PROBE_FILE, type ProbeResult } from './probeFile'
 
-export type Obstacle = 'insecure' | 'framed' | 'no wasm' | 'unsupported' | Exclude<ProbeResult, 'ok'>
+export type Obstacle = 'insecure' | 'framed' | 'no wasm' | 'unsupported' | 'old ios' | Exclude<ProbeResult, 'ok'>
 
 /** Room for a new profile and its first photos, besides the cached program. */
 const PROFILE_BYTES = 32 * 1024 ** 2

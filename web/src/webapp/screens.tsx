@@ -50,6 +50,7 @@ const OBSTACLES: Record<Obstacle | NonNullable<Invitation['problem']> | 'no invi
   'framed': ['DeMes needs a tab of its own', 'Open this address directly, not inside another page.'],
   'no wasm': ['This browser can’t run DeMes', 'WebAssembly is off, as in Lockdown Mode: allow it for this site, or use another browser.'],
   'unsupported': ['This browser can’t keep your chats', 'Update it, or use a recent Chrome, Firefox or Safari.'],
+  'old ios': ['DeMes needs iOS 18.4 or newer', 'Update this device under Settings → General → Software Update, then open the link again.'],
   'private': ['This window can’t keep your chats', 'Open this page in a window that isn’t private, and let it store data.'],
   'full': ['There is no room for your chats', 'Free some space on this device, then reload this page.'],
   'damaged': ['This invite link is damaged', 'Ask for the link again, and open it whole.'],

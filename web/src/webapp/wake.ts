@@ -120,6 +120,13 @@ function keepDirectoryCurrent({ api, store }: Session): void {
   onLanguageChange(queueReload)
 }
 
+/** Opens the chat of a tapped notification, if the address names one, and reports whether it does. */
+export function openChatInAddress({ store }: Session): boolean {
+  const wantedChat = new URLSearchParams(location.hash.slice(1)).get('chat')
+  if (wantedChat !== null) store.dispatch({ type: 'lasting', change: { wantedChat } })
+  return wantedChat !== null
+}
+
 /** Renews the subscription when the node needs that, and whenever the page comes into view. Keeps the notifications current. */
 export function keepWakeCurrent(session: Session): void {
   const { api, store } = session
@@ -127,8 +134,7 @@ export function keepWakeCurrent(session: Session): void {
   followClicks(store)
   keepDirectoryCurrent(session)
   closeReadNotifications(store, closeNotification)
-  const wantedChat = new URLSearchParams(location.hash.slice(1)).get('chat') // a click has opened this page
-  if (wantedChat !== null) store.dispatch({ type: 'lasting', change: { wantedChat } })
+  openChatInAddress(session)
   let last: Promise<void> = Promise.resolve()
   const renew = () => {
     last = last.then(() => renewWake(api)).catch(() => undefined).then(countWakeChange) // a failure is retried at the next occasion

@@ -13,7 +13,7 @@ export const countWakeChange = () => wakeChanges.set(wakeChanges.get() + 1)
 /** Why the last attempt to subscribe has failed. `stopped` means that the browser wants a tap for it. */
 export const subscribeFailure = shared<'unsubscribed' | 'stopped' | null>(null)
 
-/** Whether the user's setting leaves the text out of all notifications. Previews are then no choice. */
+/** Whether the user's setting or this browser leaves the text out of all notifications. Previews are then no choice. */
 export const hidesText = shared(false)
 
 /** The state of the user's last test, until a server reports an answer. */

@@ -1,7 +1,7 @@
-import { type FormEvent, useEffect, useState } from 'react'
+import { useEffect, useState } from 'react'
 import { useCan, useSession, useStore } from '../state/context'
-import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { t } from '../words/words'
 import { JoinProgress } from './JoinProgress'
 
@@ -17,15 +17,14 @@ export function JoinForm({ onDeviceLink, onDone }: { onDeviceLink?: (words: stri
     session.stopFollowingJoin() // the progress of an earlier link would hide this one
   }, [session, invitedBy])
   const canConnect = useCan('connections')
-  const submit = async (event: FormEvent) => {
-    event.preventDefault()
+  const submit = async () => {
     // If the node cannot be asked, joining says why.
     if (onDeviceLink !== undefined && (await session.api.pasted(words).catch(() => undefined)) === 'device') return onDeviceLink(words)
     if (await session.join({ link: words })) onDone?.() // the chat may be the one that is open already
   }
   if (join !== null) return <JoinProgress join={join} />
   return (
-    <form className="stack" onSubmit={(event) => void submit(event)}>
+    <Form className="stack" isIncomplete={words.trim() === ''} onSubmit={submit}>
       <Field
         label={t('Invite link')}
         hint={t('Paste the link or the whole message.')}
@@ -36,7 +35,7 @@ export function JoinForm({ onDeviceLink, onDone }: { onDeviceLink?: (words: stri
         autoComplete="off"
         spellCheck={false}
       />
-      <Button look="primary" type="submit" disabled={words.trim() === ''}>{t('Join')}</Button>
-    </form>
+      <Submit>{t('Join')}</Submit>
+    </Form>
   )
 }

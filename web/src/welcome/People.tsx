@@ -1,4 +1,4 @@
-import { type FormEvent, type ReactNode, useRef, useState } from 'react'
+import { type ReactNode, useRef, useState } from 'react'
 import type { Named } from '../api/types'
 import { useSession, useStore } from '../state/context'
 import { everybody, sharedChats } from '../state/directory'
@@ -7,6 +7,7 @@ import { directionOfField } from '../text/direction'
 import { fitting } from '../text/fit'
 import { formatList } from '../text/time'
 import { Avatar } from '../ui/Avatar'
+import { Form } from '../ui/Form'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
 import { useInviteCatcher } from './useInviteCatcher'
@@ -48,16 +49,15 @@ export function People({ onDone, children }: { onDone: () => void; children: Rea
     if (await (account === NOTES ? session.openNotes() : session.createChat('', [account]))) onDone()
     busy.current = false
   }
-  const chooseFirst = (event: FormEvent) => {
-    event.preventDefault()
+  const chooseFirst = () => {
     if (found[0] !== undefined && words.trim() !== '') void choose(found[0])
   }
   return (
     <section className="people" aria-label={t('Message someone you know')}>
       {known.length > 0 && (
-        <form onSubmit={chooseFirst}>
+        <Form onSubmit={chooseFirst}>
           <input className="input" aria-label={t('Find a person')} placeholder={t('Find a person')} autoComplete="off" value={words} dir={directionOfField(words)} onChange={(event) => changeWords(event.target.value)} />
-        </form>
+        </Form>
       )}
       {words.trim() === '' && children}
       <ul className="people-list">

@@ -1,4 +1,4 @@
-import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
+import { useEffect, useId, useRef, useState } from 'react'
 import type { Api } from '../api/client'
 import type { Problem, RestoreFrom } from '../api/types'
 import { useRequest } from '../account/useRequest'
@@ -7,6 +7,7 @@ import { useCan, useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { ProblemText } from '../ui/ProblemText'
 import { reloadPage } from '../ui/reload'
 import { useLastValue } from '../ui/useLastValue'
@@ -118,24 +119,21 @@ function RestoreForm({ begin, beginsMove }: { begin: string; beginsMove: boolean
   const asksForMailbox = useUnasked() && problem?.code === 'unreachable' && file === null && !byWords
   const canLock = useCan('passphrase')
   const [field, chooser] = [useId(), useId()]
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    void (file === null ? restore(fromInput(session.api, words.trim(), name.trim(), server.trim())) : restoreFile(file, passphrase))
-  }
+  const submit = () => busy || (file === null ? restore(fromInput(session.api, words.trim(), name.trim(), server.trim())) : restoreFile(file, passphrase))
   const mailboxQuestion = asksForMailbox && <Question onAnswer={(yes) => { if (yes) void restore(Promise.resolve({ link: words.trim() })) }} />
   if (code !== null) return <CodeCard code={code} isMove={isMove} mailed={mailed} />
   if (beginsMove && words === begin) {
     return (
-      <form className="stack" onSubmit={submit}>
+      <Form className="stack" onSubmit={submit}>
         <ProblemText problem={problem} />
         {mailboxQuestion}
-        {problem?.code !== 'refused' && <Button look="primary" type="submit" disabled={busy}>{t('Continue')}</Button>}
+        {problem?.code !== 'refused' && <Submit>{t('Continue')}</Submit>}
         {problem !== null && <Button onClick={() => { setWords(''); clearProblem() }}>{t('Paste another link')}</Button>}
-      </form>
+      </Form>
     )
   }
   return (
-    <form className="stack" onSubmit={submit} onChange={clearProblem}>
+    <Form className="stack" isIncomplete={(file === null ? words.trim() : passphrase) === ''} onSubmit={submit} onChange={clearProblem}>
       <div className="field">
         <label htmlFor={field}>{t('Device link or 24 words')}</label>
         <textarea
@@ -179,8 +177,8 @@ function RestoreForm({ begin, beginsMove }: { begin: string; beginsMove: boolean
         <Button onClick={() => { setServer(''); clearProblem() }}>{t('Go on with the words alone')}</Button>
       )}
       {mailboxQuestion}
-      <Button look="primary" type="submit" disabled={busy || (file === null ? words.trim() === '' : passphrase === '')}>{t('Continue')}</Button>
-    </form>
+      <Submit>{t('Continue')}</Submit>
+    </Form>
   )
 }
 

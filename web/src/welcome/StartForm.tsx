@@ -1,9 +1,9 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import { HistorySwitch } from '../members/HistoryChoice'
 import { KnownPeople } from '../members/KnownPeople'
 import { useSession } from '../state/context'
-import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Form, Submit } from '../ui/Form'
 import { t } from '../words/words'
 import { useInviteCatcher } from './useInviteCatcher'
 
@@ -15,15 +15,11 @@ export function StartForm({ onDone }: { onDone?: () => void }) {
   const [people, setPeople] = useState<string[]>([])
   const toggle = (account: string) => setPeople(people.includes(account) ? people.filter((each) => each !== account) : [...people, account])
   const [history, setHistory] = useState(false)
-  const [busy, setBusy] = useState(false)
-  const create = async (event: FormEvent) => {
-    event.preventDefault()
-    setBusy(true)
+  const create = async () => {
     if (await session.createChat(title.trim(), people, history)) onDone?.()
-    setBusy(false)
   }
   return (
-    <form className="stack" onSubmit={(event) => void create(event)}>
+    <Form className="stack" isIncomplete={title.trim() === ''} onSubmit={create}>
       <Field
         label={t('Chat name')}
         placeholder={t('Saturday hike')}
@@ -33,7 +29,7 @@ export function StartForm({ onDone }: { onDone?: () => void }) {
       />
       <KnownPeople title={t('Add people you know')} label={(name) => t('Add {name}', { name })} selected={people} onChoose={toggle} />
       <HistorySwitch isOn={history} onChange={setHistory} />
-      <Button look="primary" type="submit" disabled={busy || title.trim() === ''}>{t('Create chat')}</Button>
-    </form>
+      <Submit>{t('Create chat')}</Submit>
+    </Form>
   )
 }

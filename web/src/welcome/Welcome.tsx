@@ -1,7 +1,8 @@
-import { type FormEvent, useEffect, useState } from 'react'
+import { useEffect, useState } from 'react'
 import { AutostartCheck, AutostartOffer } from '../desktop/Autostart'
 import { QuitButton } from '../desktop/Quit'
 import { useCan, useSession, useStore } from '../state/context'
+import { Form, Submit } from '../ui/Form'
 import { Returning } from './Returning'
 import { WaitingJoins } from './WaitingJoins'
 import { forgetInvite } from '../state/opening'
@@ -24,12 +25,11 @@ function NameStep({ name, onDone }: { name: string; onDone: () => void }) {
   const session = useSession()
   const [next, setNext] = useState(name)
   const changeName = useInviteCatcher(setNext)
-  const save = async (event: FormEvent) => {
-    event.preventDefault()
+  const save = async () => {
     if (await session.rename(next.trim())) onDone() // also the same name: that confirms it
   }
   return (
-    <form className="card" onSubmit={(event) => void save(event)}>
+    <Form className="card" isIncomplete={next.trim() === ''} onSubmit={save}>
       <Field
         label={t('What’s your name?')}
         value={next}
@@ -39,8 +39,8 @@ function NameStep({ name, onDone }: { name: string; onDone: () => void }) {
         onFocus={(event) => event.target.select()}
         autoFocus
       />
-      <Button look="primary" type="submit" disabled={next.trim() === ''}>{t('Continue')}</Button>
-    </form>
+      <Submit>{t('Continue')}</Submit>
+    </Form>
   )
 }
 

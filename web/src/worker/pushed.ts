@@ -11,4 +11,6 @@ export interface Pushed {
   sentAt?: number
   /** Other chats, whose notifications say nothing new any more. */
   read?: string[]
+  /** A later push of its chat has come first. */
+  isOvertaken?: boolean
 }
