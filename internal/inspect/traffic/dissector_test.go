@@ -7,6 +7,8 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,13 +37,18 @@ func TestDissectorIsCurrent(t *testing.T) {
 }
 
 // In the capture, two throw-away nodes dial each other between the same two ports, and one of them
-// repeats its first packets.
+// repeats its first packets. Their links have version 2, whose greeting is today's.
 func TestDissectorReadsBothOfTwoCrossingConnections(t *testing.T) {
 	longtest.Only(t)
 	if _, err := exec.LookPath("tshark"); err != nil {
 		t.Skip("needs tshark")
 	}
-	tshark := exec.Command("tshark", "-n", "-r", "testdata/crossing.pcap", "-X", "lua_script:demes.lua", "-o", "tls.keylog_file:testdata/crossing.keys",
+	script := filepath.Join(t.TempDir(), "demes.lua")
+	forVersion2 := regexp.MustCompile(`/demes/frames/\d+`).ReplaceAllString(Dissector, "/demes/frames/2")
+	if err := os.WriteFile(script, []byte(forVersion2), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	tshark := exec.Command("tshark", "-n", "-r", "testdata/crossing.pcap", "-X", "lua_script:"+script, "-o", "tls.keylog_file:testdata/crossing.keys",
 		"-o", "udp.try_heuristic_first:TRUE", "-T", "fields", "-e", "demes.kind", "-e", "_ws.expert.message")
 	tshark.Env = append(os.Environ(), "HOME="+t.TempDir())
 	out, err := tshark.Output()
