@@ -416,6 +416,11 @@ type ImportedMessage struct {
 	Edited  bool          `json:"edited,omitempty"`
 	File    *ImportedFile `json:"file,omitempty"`
 	Missing bool          `json:"missing,omitempty" doc:"It had a file, which the export lacks."`
+
+	Spoiler   bool      `json:"spoiler,omitempty" doc:"Its file is to be covered until the reader asks for it."`
+	Doubtful  bool      `json:"doubtful,omitempty" doc:"It may be a line of the other messenger itself, or a part of the message before it. Its name is ? if it has none."`
+	SourceID  int64     `json:"source_id,omitempty" doc:"Its id in the other messenger, if the export has ids."`
+	ChangedAt time.Time `json:"changed_at,omitzero" doc:"The time of its last edit or reaction, if the export has that."`
 }
 
 // ImportedFile is the file of an imported message.
@@ -441,6 +446,9 @@ type ImportMark struct {
 	Account string `json:"account,omitempty" doc:"The member whom the importer takes its author for."`
 	Edited  bool   `json:"edited,omitempty"`
 	Missing bool   `json:"missing,omitempty" doc:"It had a file, which the export lacks."`
+
+	Spoiler  bool `json:"spoiler,omitempty" doc:"Its file is to be covered until the reader asks for it."`
+	Doubtful bool `json:"doubtful,omitempty" doc:"It may be a line of the other messenger itself, or a part of the message before it."`
 }
 
 // PastQuery selects a page of the messages that were imported into a chat. At most one of the first four is set.

@@ -65,8 +65,9 @@ func GalleryItems(v demes.MessageView, kind demes.GalleryKind) (items []demes.Ga
 			add(nil, link)
 		}
 	}
+	isCovered := v.Imported != nil && v.Imported.Spoiler // a thumbnail would lay it open
 	for _, f := range v.Files {
-		if f.Gallery() == kind {
+		if f.Gallery() == kind && !isCovered {
 			add(&f, "")
 		}
 	}

@@ -52,9 +52,8 @@ func quote(m demes.MessageView) demes.NotifyView {
 // spoiler, or notifies nobody.
 func (f *Feed) Excerpt(c *chat.Chat, id demes.EventID) (p wire.Excerpt, ok bool) {
 	m, isKnown := f.find(c, id)
-	hasSpoiler := richtext.Masked(m.Text) != m.Text
 	notifies := isKnown && !m.Deleted && isWorthNotifying(m)
-	if !notifies || hasSpoiler || c.Outbox().Disappears(id) {
+	if !notifies || richtext.HasSpoiler(m.Text) || c.Outbox().Disappears(id) {
 		return p, false
 	}
 	n := quote(m)

@@ -3628,6 +3628,8 @@ export interface components {
             account?: string;
             /** @description Who imported it. */
             by: components["schemas"]["Peer"];
+            /** @description It may be a line of the other messenger itself, or a part of the message before it. */
+            doubtful?: boolean;
             edited?: boolean;
             /** @description The id of the import. */
             import: string;
@@ -3640,6 +3642,8 @@ export interface components {
             number: number;
             /** @enum {string} */
             source: "whatsapp" | "telegram" | "demes";
+            /** @description Its file is to be covered until the reader asks for it. */
+            spoiler?: boolean;
         };
         ImportedFile: {
             name: string;
@@ -3668,6 +3672,13 @@ export interface components {
             skipped?: components["schemas"]["Skipped"][];
         };
         ImportedMessage: {
+            /**
+             * Format: date-time
+             * @description The time of its last edit or reaction, if the export has that.
+             */
+            changed_at?: string;
+            /** @description It may be a line of the other messenger itself, or a part of the message before it. Its name is ? if it has none. */
+            doubtful?: boolean;
             edited?: boolean;
             file?: components["schemas"]["ImportedFile"];
             /** @description It had a file, which the export lacks. */
@@ -3680,6 +3691,13 @@ export interface components {
             number: number;
             /** Format: date-time */
             sent_at: string;
+            /**
+             * Format: int64
+             * @description Its id in the other messenger, if the export has ids.
+             */
+            source_id?: number;
+            /** @description Its file is to be covered until the reader asks for it. */
+            spoiler?: boolean;
             text: string;
         };
         ImportedPage: {

@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 // show prints the messages that an import has added; with --json, one on each line.
@@ -47,6 +48,7 @@ func showPast(ctx context.Context, t *task.Task, all []demes.ImportView) error {
 		page, err := client.Get[demes.PastPage](ctx, t.Node, t.InChat("past")+"?limit=200&"+from)
 		for _, v := range page.Messages {
 			m := demes.ImportedMessage{Number: v.Imported.Number, Name: v.Author.Name, SentAt: v.SentAt, Text: v.Text, Edited: v.Imported.Edited, Missing: v.Imported.Missing}
+			m.Spoiler, m.Doubtful = v.Imported.Spoiler, v.Imported.Doubtful
 			for _, f := range v.Files {
 				m.File = &demes.ImportedFile{Name: f.Name, Type: f.Type, Size: f.Size}
 			}
@@ -65,7 +67,10 @@ type pastMessage struct {
 }
 
 func printMessage(t *task.Task, asJSON any, prefix string, m demes.ImportedMessage) {
-	text := m.Text
+	text := richtext.Unescape(m.Text)
+	if m.Doubtful {
+		text = "[perhaps a notice] " + text
+	}
 	if m.File != nil {
 		text = "[" + m.File.Name + "] " + text
 	} else if m.Missing {

@@ -39,12 +39,16 @@ func LinkPreview(p demes.LinkPreview) string {
 
 // WholeText is Text with what the spoilers say.
 func WholeText(m demes.MessageView) string {
+	m.Text = richtext.Unescape(m.Text)
 	switch {
 	case m.Problem != nil && m.Problem.Code == demes.CodeNeedsUpdate:
 		return "(needs a newer version of DeMes)"
 	case m.State == demes.StateFailed && m.Problem != nil && !m.Deleted:
 		m.State = ""
 		return "(not sent: " + m.Problem.Title + ") " + WholeText(m)
+	case m.Imported != nil && m.Imported.Doubtful:
+		m.Imported = nil
+		return "(imported, perhaps a notice) " + WholeText(m)
 	case m.Imported != nil:
 		m.Imported = nil
 		return "(imported) " + WholeText(m)

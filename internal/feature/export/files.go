@@ -42,6 +42,7 @@ func (s *fileSaver) saveImported(v demes.MessageView, open func() (*io.SectionRe
 	}
 	saved, err := s.archive.Add(f.Name, f.Type, v.SentAt, plan.Reader())
 	saved.Voice = f.Voice && s.isForPages
+	saved.Spoiler = v.Imported.Spoiler && s.isForPages
 	return saved, err
 }
 

@@ -147,7 +147,8 @@ func TestTwoMembersImportsOfOneFileHaveDifferentIDs(t *testing.T) {
 func TestOneSearchFindsOwnAndImportedMessages(t *testing.T) {
 	inImportWorld(t, func(w *importWorld) {
 		w.imports(w.ann, diary(1998, 1_100), demes.NewImport{})
-		w.imports(w.ann, export("y1998 is ||secret||"), demes.NewImport{})
+		w.imports(w.ann, export("with a photo"), demes.NewImport{})
+		w.imports(w.ann, `{"messages": [{"date": "2024-01-13T09:00:00", "from": "Mum", "text": ["y1998 is ", {"type": "spoiler", "text": "secret"}]}]}`, demes.NewImport{})
 		w.imports(w.ann, "13/01/2024, 09:00 - Ann Lee: y1998 of Ann\n13/01/2024, 09:00 - Jo: of Jo\n", demes.NewImport{})
 		w.ann.Say(w.chat, "y1998 was good")
 		first := w.past(w.ann, demes.PastQuery{Since: time.Unix(1, 0), Limit: 1}).Messages[0].SentAt

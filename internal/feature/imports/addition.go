@@ -77,7 +77,7 @@ func (im *Imports) compare(ctx context.Context, chat demes.ChatID, sources []ite
 	return result, earlier
 }
 
-// isPartOf reports whether an export has all messages and files of an import.
+// isPartOf reports whether an export has all messages and files of an import, and none of them in a newer wording.
 func (im *Imports) isPartOf(ctx context.Context, chat demes.ChatID, one item, export parse.Outline) bool {
 	outline, err := im.outlineOf(ctx, chat, one)
 	if err != nil {
@@ -85,7 +85,8 @@ func (im *Imports) isPartOf(ctx context.Context, chat demes.ChatID, one item, ex
 	}
 	var list merge.List
 	list.Add(0, export.Fingerprints, true)
-	return list.Add(1, outline.Fingerprints, true).Added == 0
+	result := list.Add(1, outline.Fingerprints, true)
+	return result.Added == 0 && result.Outdated == 0
 }
 
 // keptIDs fills the outline of an export with the ids that its messages have had.

@@ -206,7 +206,7 @@ func (im *Imports) indexPage(ctx context.Context, chat demes.ChatID, one item, m
 		if err != nil {
 			return err
 		}
-		rows[i] = journal.ImportRow{Key: firstKeyAt(m.SentAt) | int64(m.Number), Terms: termsOf(one.Source, m), Data: data}
+		rows[i] = journal.ImportRow{Key: firstKeyAt(m.SentAt) | int64(m.Number), Terms: one.termsOf(m), Data: data}
 	}
 	slices.SortFunc(rows, func(a, b journal.ImportRow) int { return cmp.Compare(a.Key, b.Key) })
 	return im.store.IndexImportPage(chat, one.ID, rows)
@@ -216,8 +216,8 @@ func (im *Imports) indexPage(ctx context.Context, chat demes.ChatID, one item, m
 func firstKeyAt(t time.Time) int64 { return min(max(t.Unix(), 0), maxSeconds) << numberBits }
 
 // termsOf returns the words and tags under which a message is indexed. Spoilers are left out.
-func termsOf(source string, m demes.ImportedMessage) []string {
-	text := richtext.Masked(shownText(source, m.Text))
+func (one item) termsOf(m demes.ImportedMessage) []string {
+	text := richtext.Masked(one.shownText(m))
 	terms := append(tokenize.Of(text), authorTag(m.Name))
 	if tokenize.MayLink(text) {
 		terms = append(terms, galleryTag(demes.GalleryLinks))

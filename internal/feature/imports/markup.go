@@ -3,26 +3,95 @@ package imports
 import (
 	"regexp"
 	"strings"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 // whatsAppSpan matches WhatsApp's *bold* or ~struck~ text, with the character before and after it.
 var whatsAppSpan = regexp.MustCompile(`(^|[\s(_"\x{200b}])(?:\*([^*\s](?:[^*\n]*[^*\s])?)\*|~([^~\s](?:[^~\n]*[^~\s])?)~)($|[^\pL\pN*~])`)
 
-// markConverters translate the stored marks of each source.
-var markConverters = map[string]func(string) string{"whatsapp": doubleMarks, "telegram": underscoreItalics}
+var (
+	// plainInWhatsApp matches what only DeMes takes for a mark: a spoiler's bars, and its further kinds of lists and quotes.
+	plainInWhatsApp = regexp.MustCompile(`(?m)\|\||^ *(?:•|\d{1,3}\)) |^>(?:\|\||[^ \n])`)
+	// fenceWithWord matches the first line of a code block with a word, which DeMes would drop as the name of a language.
+	fenceWithWord = regexp.MustCompile("(?m)^(```)([^ `\n]+\n(?:[^`]*\n)?``` *)$")
+)
 
-// shownText returns the text of an imported message in the chat's own markup. An import stores WhatsApp's texts as
-// they were typed, with one mark where DeMes has two, and Telegram's italics between single stars.
-func shownText(source, text string) string {
-	convert, known := markConverters[source]
-	if !known || !strings.ContainsAny(text, "*~") {
+// shownText returns the text of one of an import's messages in the chat's own markup. WhatsApp's texts are stored as
+// they were typed.
+func (one item) shownText(m demes.ImportedMessage) string {
+	switch {
+	case one.Source == "whatsapp":
+		return fromWhatsApp(withoutFileName(m))
+	case one.Source == "telegram" && !one.manifest.IsEscaped:
+		return convertMarks(m.Text, underscoreItalics)
+	}
+	return m.Text
+}
+
+// withoutFileName returns the caption of a message. WhatsApp gives a document without one its name as the text, and an
+// iPhone adds the number of pages.
+func withoutFileName(m demes.ImportedMessage) string {
+	if m.File == nil {
+		return m.Text
+	}
+	first, rest, _ := strings.Cut(m.Text, "\n")
+	first, _, _ = strings.Cut(first, " • ")
+	first = strings.Trim(first, " \u200e\u200f")
+	name := strings.TrimPrefix(m.File.Name, fileNumber.FindString(m.File.Name))
+	if first == m.File.Name || first == name {
+		return rest
+	}
+	return m.Text
+}
+
+// fileNumber matches what an iPhone puts before the name of a file.
+var fileNumber = regexp.MustCompile(`^\d{8}-`)
+
+func fromWhatsApp(text string) string {
+	if strings.Contains(text, "```") {
+		text = fenceWithWord.ReplaceAllString(text, "$1\n$2")
+	}
+	text = convertMarks(text, doubleMarks)
+	if !strings.ContainsAny(text, "|•)>") {
 		return text
 	}
-	parts := strings.Split(text, "`")
-	for i := 0; i < len(parts); i += 2 { // the others are code
-		parts[i] = convert(convert(parts[i])) // adjacent spans share a space, so one pass skips every second
+	return richtext.Simplify(outsideCode(text, func(part string) string {
+		return plainInWhatsApp.ReplaceAllStringFunc(part, escapeSign)
+	}))
+}
+
+// escapeSign escapes a match of plainInWhatsApp. The character after a > keeps its meaning.
+func escapeSign(match string) string {
+	if rest, isQuote := strings.CutPrefix(match, ">"); isQuote && rest != "||" {
+		return richtext.Escape(">") + rest
 	}
-	return strings.Join(parts, "`")
+	return richtext.Escape(match)
+}
+
+// convertMarks applies a replacement of whatsAppSpan.
+func convertMarks(text string, convert func(string) string) string {
+	if !strings.ContainsAny(text, "*~") {
+		return text
+	}
+	// Adjacent spans share a space, so one pass skips every second.
+	return outsideCode(text, func(part string) string { return convert(convert(part)) })
+}
+
+// code matches a code block or span.
+var code = regexp.MustCompile("(?s)```.+?```|`[^`\n]+`")
+
+// outsideCode converts the parts of a text that are not code.
+func outsideCode(text string, convert func(string) string) string {
+	var out strings.Builder
+	at := 0
+	for _, span := range code.FindAllStringIndex(text, -1) {
+		out.WriteString(convert(text[at:span[0]]))
+		out.WriteString(text[span[0]:span[1]])
+		at = span[1]
+	}
+	return out.String() + convert(text[at:])
 }
 
 // doubleMarks doubles the marks around each match of whatsAppSpan.

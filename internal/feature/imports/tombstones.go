@@ -106,18 +106,27 @@ func (t *tombstone) appendID(origin parse.Origin, number int32) {
 // reviveIDs passes on the ids of each deleted import with whose messages an export begins, the latest first.
 func (im *Imports) reviveIDs(chat demes.ChatID, ids *keptIDs) {
 	export := ids.outline.Fingerprints
+	certain := slices.DeleteFunc(slices.Clone(export), func(f merge.Fingerprint) bool { return f.IsDoubtful })
 	for _, t := range slices.Backward(im.tombstones(chat)) {
-		if t.Messages > len(export) || merge.Digest(export[:t.Messages]) != t.Digest {
-			continue
+		t.revive(export, ids)
+		if len(certain) < len(export) { // earlier releases left the others out
+			t.revive(certain, ids)
 		}
-		i, isChanged := 0, t.changedFiles(export)
-		for _, run := range t.IDs {
-			for n := range run.Count {
-				if !isChanged[i] {
-					ids.set(i, run.Origin, run.First+n)
-				}
-				i++
+	}
+}
+
+// revive passes on the tombstone's ids if some messages of an export begin with its own.
+func (t *tombstone) revive(messages []merge.Fingerprint, ids *keptIDs) {
+	if t.Messages > len(messages) || merge.Digest(messages[:t.Messages]) != t.Digest {
+		return
+	}
+	i, isChanged := 0, t.changedFiles(messages)
+	for _, run := range t.IDs {
+		for n := range run.Count {
+			if !isChanged[i] {
+				ids.set(int(messages[i].Number)-1, run.Origin, run.First+n)
 			}
+			i++
 		}
 	}
 }

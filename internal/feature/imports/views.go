@@ -48,9 +48,10 @@ func (p *past) view(at row, m demes.ImportedMessage) demes.MessageView {
 	m.Name = p.nameOf(source, m.Name)
 	out := demes.MessageView{
 		ID: p.idOf(at).String(), Chat: p.chat.String(), Author: demes.Peer{Device: authorID(m.Name).String(), Name: m.Name},
-		Text: shownText(v.Source, m.Text), SentAt: m.SentAt.Add(time.Duration(at.shift) * time.Minute), State: demes.StateSettled, Mine: p.isMine(source, m.Name),
+		Text: v.shownText(m), SentAt: m.SentAt.Add(time.Duration(at.shift) * time.Minute), State: demes.StateSettled, Mine: p.isMine(source, m.Name),
 		Imported: &demes.ImportMark{Import: v.ID, Number: m.Number, Source: v.Source, By: *v.By, Account: p.accountOf(source, m.Name), Edited: m.Edited, Missing: m.Missing},
 	}
+	out.Imported.Spoiler, out.Imported.Doubtful = m.Spoiler, m.Doubtful
 	if m.File != nil {
 		file := fileView(*m.File)
 		file.ID = fmt.Sprintf("%s-%d", v.ID, m.Number)

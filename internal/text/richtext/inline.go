@@ -44,7 +44,9 @@ func inline(text string, by rules) []demes.TextNode {
 		used := 0
 		switch {
 		case len(found) > 0 && found[0].from == at:
-			used = w.link(text[at:found[0].to], found[0].scheme)
+			used = w.link(text[at:found[0].to], found[0].scheme, w.isEscape(text[found[0].to:]))
+		case w.isEscape(rest):
+			used = w.escaped(rest)
 		case rest[0] == '`':
 			used = w.code(rest, unclosed)
 		case rest[0] == '@', strings.HasPrefix(rest, "＠"):
@@ -59,7 +61,7 @@ func inline(text string, by rules) []demes.TextNode {
 				rest = rest[:found[0].from-at]
 			}
 			used = plain(rest)
-			w.add(demes.TextNode{Kind: demes.TextPlain, Text: rest[:used]})
+			w.addPlain(rest[:used])
 		}
 		w.before, _ = utf8.DecodeLastRuneInString(rest[:used])
 		at += used
@@ -80,13 +82,15 @@ func plain(text string) int {
 // for a set with more than ASCII.
 func isMark(r rune) bool {
 	switch r {
-	case '`', '*', '_', '~', '|', '@':
+	case '`', '*', '_', '~', '|', '@', '\u2063':
 		return true
 	}
 	return r >= utf8.RuneSelf && strings.ContainsRune(atSigns, r)
 }
 
 func (w *writer) add(node demes.TextNode) { w.nodes = append(w.nodes, node) }
+
+func (w *writer) addPlain(text string) { w.add(demes.TextNode{Kind: demes.TextPlain, Text: text}) }
 
 // code reads what stands between two equal runs of backticks.
 func (w *writer) code(text string, unclosed map[string]bool) int {
@@ -97,7 +101,7 @@ func (w *writer) code(text string, unclosed map[string]bool) int {
 	}
 	if end < 0 {
 		unclosed[run] = true
-		w.add(demes.TextNode{Kind: demes.TextPlain, Text: run})
+		w.addPlain(run)
 		return len(run)
 	}
 	code := text[len(run) : len(run)+end]
@@ -108,13 +112,13 @@ func (w *writer) code(text string, unclosed map[string]bool) int {
 	return end + 2*len(run)
 }
 
-// link reads an address. Marks at its end are not a part of it if they close open ones.
-func (w *writer) link(text, scheme string) int {
+// link reads an address. Marks at its end are not a part of it if they close open ones, unless an escape follows.
+func (w *writer) link(text, scheme string, endsAtEscape bool) int {
 	if address, _, closes := strings.Cut(text, spoilerMark); closes && w.opened(spoilerMark) >= 0 {
 		text = strings.TrimRight(address, ".,;:!?")
 	}
 	for _, each := range w.open {
-		if rest, closes := strings.CutSuffix(text, each.mark); closes {
+		if rest, closes := strings.CutSuffix(text, each.mark); closes && !endsAtEscape {
 			text = strings.TrimRight(rest, ".,;:!?")
 		}
 	}
@@ -129,7 +133,7 @@ func isWord(r rune) bool { return tokenize.InWord(r) || tokenize.InRun(r) }
 func (w *writer) mark(text string) int {
 	if w.version >= Version2 && strings.HasPrefix(text, "__") {
 		run := text[:len(text)-len(strings.TrimLeft(text, "_"))]
-		w.add(demes.TextNode{Kind: demes.TextPlain, Text: run})
+		w.addPlain(run)
 		return len(run)
 	}
 	last := "" // where several end together, the one that was opened last ends first
@@ -155,7 +159,7 @@ func (w *writer) mark(text string) int {
 		if startsWord && w.opened(each.mark) < 0 && !isLiteral(w.before, text) {
 			w.open = append(w.open, opened{each.mark, len(w.nodes)})
 		}
-		w.add(demes.TextNode{Kind: demes.TextPlain, Text: each.mark})
+		w.addPlain(each.mark)
 		return len(each.mark)
 	}
 	return 0

@@ -32,16 +32,21 @@ func (w *writer) spoiler(text string) int {
 	if textFollows && !followsOperand && w.opened(spoilerMark) < 0 {
 		w.open = append(w.open, opened{spoilerMark, len(w.nodes)})
 	}
-	w.add(demes.TextNode{Kind: demes.TextPlain, Text: spoilerMark})
+	w.addPlain(spoilerMark)
 	return len(spoilerMark)
 }
 
 // Masked returns a message as it was typed if it has no spoilers, and otherwise as Plain does.
 func Masked(text string) string {
-	if strings.Contains(text, spoilerMark) && hasSpoiler(Parse(text)) {
+	if HasSpoiler(text) {
 		return Plain(text)
 	}
-	return text
+	return Unescape(text)
+}
+
+// HasSpoiler reports whether a part of a message is covered.
+func HasSpoiler(text string) bool {
+	return strings.Contains(text, spoilerMark) && hasSpoiler(Parse(text))
 }
 
 func hasSpoiler(tree []demes.TextNode) bool {

@@ -15,8 +15,9 @@ type Version int
 const (
 	Version1 Version = iota + 1
 	Version2         // several underscores in a row are text, as in __init__.py
+	Version3         // an invisible character escapes a mark
 
-	current = Version2
+	current = Version3
 )
 
 // rules are what the tree of a text depends on.
@@ -31,8 +32,15 @@ func (v Version) Parse(text string, people ...Person) []demes.TextNode {
 	return rules{version: v, people: aliasesOf(people)}.parse(text)
 }
 
+func (r rules) blocks(text string) []demes.TextNode {
+	return blocks(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), 0, r)
+}
+
 func (r rules) parse(text string) []demes.TextNode {
-	tree := blocks(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), 0, r)
+	tree := r.blocks(text)
+	if r.version >= Version3 && strings.Contains(text, escape) { // the text itself has more than is shown
+		return tree
+	}
 	oneParagraph := len(tree) == 1 && tree[0].Kind == demes.TextParagraph
 	if oneParagraph && len(tree[0].Children) == 1 && isPlain(tree[0].Children[0]) {
 		return nil
@@ -42,8 +50,11 @@ func (r rules) parse(text string) []demes.TextNode {
 
 // VersionFor returns the oldest version that reads a text as the chat does.
 func VersionFor(text string) Version {
-	if !strings.Contains(text, "__") || reflect.DeepEqual(Version1.Parse(text), Parse(text)) {
-		return Version1
+	switch {
+	case strings.Contains(text, escape):
+		return Version3
+	case strings.Contains(text, "__") && !reflect.DeepEqual(Version1.Parse(text), Parse(text)):
+		return Version2
 	}
-	return current
+	return Version1
 }

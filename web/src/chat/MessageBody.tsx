@@ -2,6 +2,7 @@ import type { Message } from '../api/types'
 import { AppCard } from '../apps/AppCard'
 import { CallLine } from '../calls/CallLine'
 import { MessageFiles } from '../files/MessageFiles'
+import { CoveredFiles } from '../imports/CoveredFiles'
 import { PlaceCard } from '../places/PlaceCard'
 import { LinkCard } from '../previews/LinkCard'
 import { hasDisappeared } from '../state/gone'
@@ -33,10 +34,11 @@ export function MessageBody({ message }: { message: Message }) {
   if (instead === null) {
     const { location, link_preview: preview } = message
     const text = location === undefined ? message.text : ''
+    const files = message.app === undefined && message.files !== undefined && <MessageFiles chat={message.chat} files={message.files} members={message.members} sentAt={message.sent_at} said={message} />
     return (
       <>
         {message.app !== undefined && message.files?.[0] !== undefined && <AppCard message={message} app={message.app} file={message.files[0]} />}
-        {message.app === undefined && message.files !== undefined && <MessageFiles chat={message.chat} files={message.files} members={message.members} sentAt={message.sent_at} said={message} />}
+        {files !== false && message.imported?.spoiler === true ? <CoveredFiles>{files}</CoveredFiles> : files}
         {location !== undefined && <PlaceCard place={location} />}
         {preview !== undefined && <LinkCard preview={preview} />}
         {text !== '' && <MessageText text={text} tree={message.tree} />}

@@ -25,6 +25,9 @@ import { Reactions } from './Reactions'
 import { useQuoted } from './useQuoted'
 import { useSummary } from './useSummary'
 
+/** The author of an imported line that names none. */
+const NOBODY = '?'
+
 /** What the user can do with a message. */
 export type MessageAction = 'reply' | 'react' | 'menu' | 'edit' | 'delete' | 'deleteHere' | 'select' | 'resend' | 'state'
 
@@ -73,8 +76,9 @@ function accessibleLabel(message: Message, name: string, summary: string): strin
   const failed = message.state === 'failed' ? `, ${t('Not sent')}` : ''
   const edited = message.edited_at === undefined ? '' : `, ${t('edited')}`
   const imported = message.imported === undefined ? '' : `, ${t('Imported')}`
+  const doubtful = message.imported?.doubtful === true ? `, ${t('perhaps a notice')}` : ''
   const forwarded = message.forwarded === true ? `, ${t('Forwarded')}` : ''
-  return `${name}${imported}, ${clockTime(message.sent_at)}${failed}${edited}${forwarded}: ${summary}`
+  return `${name}${imported}${doubtful}, ${clockTime(message.sent_at)}${failed}${edited}${forwarded}: ${summary}`
 }
 
 /** When a message was sent and edited, and when it disappears. The remaining time is updated when the pointer enters. */
@@ -87,6 +91,7 @@ function Times({ message }: { message: Message }) {
       {disappears !== '' && <span className="timer" title={disappears}><Icon name="hourglass" /></span>}
       {message.edited_at !== undefined && <span className="edited" title={t('Edited {time}', { time: fullTime(message.edited_at) })}>{t('edited')}</span>}
       {message.state_missing === true && <span className="edited" title={t('Changes from while you were not in the chat may be missing.')}>{t('may be outdated')}</span>}
+      {message.imported?.doubtful === true && <span className="edited">{t('perhaps a notice')}</span>}
       {message.imported?.edited === true && <span className="edited">{t('edited')}</span>}
       <time dateTime={message.sent_at} title={`${fullTime(message.sent_at)}\n${disappears}`.trim()} onPointerEnter={() => setNow(Date.now())}>{clockTime(message.sent_at)}</time>
       {disappears !== '' && <span className="visually-hidden">, {disappears}</span>}
@@ -127,7 +132,9 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const author = { account, name: message.author.name }
   const isSigned = message.imported === undefined
   const hue = useHue(account)
-  const named = useContext(Partner) !== account && !mine
+  const isDoubtful = message.imported?.doubtful === true
+  const hasAuthor = !isDoubtful || message.author.name !== NOBODY
+  const named = useContext(Partner) !== account && !mine && hasAuthor
   const textless = placeholderFor(message) !== null ? ' is-textless' : ''
   const select = (event: MouseEvent<HTMLElement>) => {
     event.stopPropagation() // a link or a picture in it does not open
@@ -135,7 +142,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
     onAction('select', message, event.currentTarget)
   }
   const face = isSigned ? <FaceButton person={author} name={name} tab={props.focused && !first} /> : <Avatar account={account} name={name} />
-  const shape = `${mine ? 'mine' : 'theirs'}${first ? ' first' : ''}${last ? ' last' : ''} is-${message.state}${textless}${selected === true ? ' is-selected' : ''}`
+  const shape = `${mine ? 'mine' : 'theirs'}${first ? ' first' : ''}${last ? ' last' : ''} is-${message.state}${textless}${isDoubtful ? ' is-doubtful' : ''}${selected === true ? ' is-selected' : ''}`
   return (
     <article
       className={`message ${shape}`} data-message={message.id} data-position={message.position ?? undefined} tabIndex={-1}

@@ -16,6 +16,7 @@ import { type Anchor, AnchoredMenu, MenuItem, MenuLine } from '../ui/Menu'
 import { OwnWords } from '../ui/OwnWords'
 import { isTouchScreen } from '../ui/touchScreen'
 import { useLastValue } from '../ui/useLastValue'
+import { unescaped } from '../text/plain'
 import { t } from '../words/words'
 import { DeleteDialog } from './DeleteDialog'
 import { placeholderFor } from './MessageBody'
@@ -56,7 +57,7 @@ const isDeletable = (message: Message) => message.deleted !== true && message.im
 /** The ids of a message's files that take space here. Those of an import stay with it. */
 const storedFiles = ({ files = [], imported }: Message) => files.filter(({ here, reduced }) => imported === undefined && (here || reduced?.here === true)).map(({ id }) => id)
 
-const copy = (messages: readonly Message[]) => void navigator.clipboard.writeText(messages.map((message) => message.text).join('\n'))
+const copy = (messages: readonly Message[]) => void navigator.clipboard.writeText(messages.map((message) => unescaped(message.text)).join('\n'))
 
 /** Carries out everything that the user can do with messages, and renders the menus and dialogs for it. */
 export function useMessageActions({ room, listed, names, me, rights, isMine, deliveryOf, onReply, onEdit }: ActionsOptions) {

@@ -38,3 +38,6 @@ const TYPED_MARKS = /(^|[\s(])(\*\*|_|`)(\S(?:.{0,200}?\S)??)\2(?=$|[\s.,;:!?)])
 
 /** Like `plainText`, for a text that the node has not parsed yet. */
 export const plainDraft = (text: string) => harmlessText(text.replace(TYPED_MARKS, '$1$3'))
+
+/** Returns a text without the invisible characters that keep an imported text's marks plain, like `richtext.Unescape`. */
+export const unescaped = (text: string) => text.replaceAll('\u2063', '')

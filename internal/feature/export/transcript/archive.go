@@ -51,6 +51,7 @@ type File struct {
 	Reduced bool   `json:"reduced,omitempty"` // the archive has a smaller copy
 	Missing bool   `json:"missing,omitempty"` // it was out of reach; with a path, only its end
 	Voice   bool   `json:"voice,omitempty"`   // a voice message; from formatPages on
+	Spoiler bool   `json:"spoiler,omitempty"` // it is covered until the reader asks for it; from formatMarks3 on
 }
 
 func (f File) normalPath() string { return norm.NFC.String(f.Path) }

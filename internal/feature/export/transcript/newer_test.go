@@ -41,7 +41,7 @@ func TestAFileOfANewerReleaseIsNotCalledForged(t *testing.T) {
 	}
 	for name, file := range map[string][]byte{
 		"it shows the content": bytes.Replace(m.JSON(), []byte(`"hidden":true`), []byte(`"sticker":"a sticker"`), 1),
-		"another format":       []byte(`{"demes_minutes":6,"after":"in another form"}`),
+		"another format":       []byte(`{"demes_minutes":7,"after":"in another form"}`),
 	} {
 		if _, err := transcript.Check(file); !errors.Is(err, wire.ErrNewer) {
 			t.Errorf("%s: %v", name, err)

@@ -141,6 +141,10 @@ func (w *pageWriter) attachment(f File, of Kind) {
 		return
 	}
 	w.files++
+	if f.Spoiler {
+		w.write("<details><summary>▒▒▒</summary>")
+		defer w.write("</details>")
+	}
 	address := "../" + (&url.URL{Path: f.normalPath()}).EscapedPath()
 	switch strings.ToLower(path.Ext(f.Path)) {
 	case ".jpg", ".jpeg", ".png", ".apng", ".gif", ".webp", ".avif":

@@ -3,6 +3,7 @@ package transcript
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/demes-chat/demes"
@@ -19,13 +20,19 @@ var (
 )
 
 // marksOf pins how each format with pages reads a text.
-var marksOf = map[int]richtext.Version{formatPages: richtext.Version1, formatMarks2: richtext.Version2}
+var marksOf = map[int]richtext.Version{formatPages: richtext.Version1, formatMarks2: richtext.Version2, formatMarks3: richtext.Version3}
 
 // choosePagesFormat gives a new file the oldest format that shows its texts as the chat does.
 func (m *Transcript) choosePagesFormat() error {
 	return m.eachItem(func(it *item) error {
-		if it.Message != nil && richtext.VersionFor(it.Text) > marksOf[m.Format] {
-			m.Format = newestFormat
+		if it.Message == nil {
+			return nil
+		}
+		for needed := richtext.VersionFor(it.Text); marksOf[m.Format] < needed; {
+			m.Format++
+		}
+		if slices.ContainsFunc(it.files, func(f File) bool { return f.Spoiler }) {
+			m.Format = max(m.Format, formatMarks3)
 		}
 		return nil
 	})

@@ -17,6 +17,7 @@ type Said struct {
 	ID         demes.EventID // zero unless it is proven
 	IsImported bool
 	Author     string
+	Account    demes.AccountID // of the author; zero unless it is proven
 	SentAt     time.Time
 	Text       string // in the chat's markup, followed by the options of a poll
 	Edited     bool
@@ -63,6 +64,7 @@ func (m *Transcript) EachSaid(visit func(Said) error) error {
 		}
 		said := m.saidIn(it)
 		said.ID, said.IsImported = id, it.kind == KindImported
+		said.Account = m.Accounts[id.Device]
 		return visit(said)
 	})
 }

@@ -40,7 +40,8 @@ const (
 	formatStated = 3 // with statements, or a message that shares an import
 	formatPages  = 4 // the proof of an archive with pages by month
 	formatMarks2 = 5 // likewise, with a text that needs richtext.Version2
-	newestFormat = formatMarks2
+	formatMarks3 = 6 // likewise, with a text that needs richtext.Version3, or a covered file
+	newestFormat = formatMarks3
 )
 
 // Proof is an entry of the log, as it was signed.

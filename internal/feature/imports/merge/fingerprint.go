@@ -34,13 +34,18 @@ const (
 // FileSum identifies a file by its content without metadata. The zero value stands for no file.
 type FileSum uint64
 
-// Fingerprint is what recognises a message in another export. Exports have no ids.
+// Fingerprint is what recognises a message in another export. Most exports have no ids.
 type Fingerprint struct {
 	At         int64 // Unix seconds
 	text, name uint64
 	literal    uint64 // text, before a place is normalised: persisted digests have this one
 	File       FileSum
-	Number     int32 // in its import
+	Number     int32  // in its import
+	sourceID   uint32 // the low bits of its id in the other messenger; 0: none
+	changedAt  uint32 // Unix seconds of its last edit, or a later time; 0: never. See dateEdits
+	plainName  uint32 // the low bits of the hash of its name without a namesake's number; 0: it has none
+	isEdited   bool
+	IsDoubtful bool
 	kind       kind
 	label      label
 	ordinal    uint8 // how many files directly precede it in its minute; see numberAlbums
@@ -83,10 +88,17 @@ func placeIn(text string) string {
 	return fmt.Sprintf("geo:%.3f,%.3f", latitude, longitude)
 }
 
-// FingerprintOf returns the fingerprint of a message with the given file.
+// FingerprintOf returns the fingerprint of a message with the given file. Its text must have no escapes.
 func FingerprintOf(m demes.ImportedMessage, file FileSum) Fingerprint {
 	text := stableText(m.Text)
 	f := Fingerprint{At: m.SentAt.Unix(), name: hashText(m.Name), File: file, Number: int32(m.Number)}
+	f.sourceID, f.isEdited, f.IsDoubtful = uint32(m.SourceID), m.Edited, m.Doubtful
+	if !m.ChangedAt.IsZero() {
+		f.changedAt = uint32(m.ChangedAt.Unix())
+	}
+	if name, _, isNamesake := strings.CutLast(m.Name, " #"); isNamesake {
+		f.plainName = uint32(hashText(name))
+	}
 	switch {
 	case file != 0:
 		f.kind = withFile

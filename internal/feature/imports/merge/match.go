@@ -45,7 +45,9 @@ func (l *List) match(export []Fingerprint, isWhole bool) *matching {
 		names[one.name] = true
 	}
 	// Contacts get renamed, and each phone has its own names for them.
-	samePerson := func(listed, one Fingerprint) bool { return sameName(listed, one) || !names[listed.name] }
+	samePerson := func(listed, one Fingerprint) bool {
+		return sameName(listed, one) || !names[listed.name] || one.isNamesakeOf(listed.name)
+	}
 	before, after := l.shiftsOf(export)
 	copy(m.shifts, before)
 	m.matchByLevels(
@@ -57,6 +59,7 @@ func (l *List) match(export []Fingerprint, isWhole bool) *matching {
 		},
 		func(by level) { m.matchAcrossPhones(by, before, after, samePerson) },
 	)
+	m.matchEdits()
 
 	fillsInFile := func(listed, one Fingerprint) bool { return !one.IsText() && listed.compareCompleteness(one) != 0 }
 	switch {
@@ -275,11 +278,16 @@ func (m *matching) isSameChat(names map[uint64]bool) bool {
 	var ours, theirs []int64
 	hasCommonName := false
 	for _, entry := range m.list.Entries {
+		if entry.IsDoubtful { // each phone words its own lines
+			continue
+		}
 		ours = append(ours, entry.minute())
 		hasCommonName = hasCommonName || names[entry.name]
 	}
-	for i := range m.export {
-		theirs = append(theirs, m.minuteOf(i))
+	for i, one := range m.export {
+		if !one.IsDoubtful {
+			theirs = append(theirs, m.minuteOf(i))
+		}
 	}
 	possible := min(countWithin(ours, theirs), countWithin(theirs, ours))
 	return 2*m.matched > possible && (hasCommonName || m.matched > 1)
@@ -289,6 +297,9 @@ func (m *matching) minuteOf(i int) int64 { return m.export[i].minute() + int64(m
 
 // countWithin returns how many minutes lie between the first and the last of a period.
 func countWithin(minutes, period []int64) (count int) {
+	if len(period) == 0 {
+		return 0
+	}
 	first, last := slices.Min(period), slices.Max(period)
 	for _, minute := range minutes {
 		if first <= minute && minute <= last {
@@ -296,24 +307,4 @@ func countWithin(minutes, period []int64) (count int) {
 		}
 	}
 	return count
-}
-
-// hasConflict reports whether both sides have an unmatched message of one person in one minute.
-func (m *matching) hasConflict() bool {
-	type turn struct {
-		minute int64
-		name   uint64
-	}
-	left := map[turn]bool{}
-	for _, entry := range m.list.Order {
-		if listed := m.list.Entries[entry]; !m.isTaken[entry] {
-			left[turn{listed.minute(), listed.name}] = true
-		}
-	}
-	for i, one := range m.export {
-		if m.entries[i] == unmatched && left[turn{m.minuteOf(i), one.name}] {
-			return true
-		}
-	}
-	return false
 }

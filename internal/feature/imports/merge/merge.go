@@ -5,6 +5,7 @@
 //	fingerprint.go  what is compared of a message
 //	evidence.go     which copies can be one message
 //	match.go        which messages of an export the list has already
+//	edits.go        which are edits of each other, and which is newer
 //	zones.go        how far the times of an export are off
 //	names.go        which names are one person's
 package merge
@@ -23,7 +24,7 @@ type List struct {
 	absorbed map[int32]int32 // entries that have left Order, each with the entry that is the same message
 }
 
-// Entry is a message of a list. It describes the first of its most complete copies.
+// Entry is a message of a list. It describes the first of its most complete copies with the newest wording.
 type Entry struct {
 	Fingerprint       // with the list's time and name
 	Source      int16 // the export that has this copy
@@ -33,18 +34,20 @@ type Entry struct {
 
 // Result says what an export has done to a list. Its slices have one element for each of the export's messages.
 type Result struct {
-	Entries []int32 // indexes of List.Entries
-	IsAdded []bool  // the list lacked the message, or its file
-	Added   int
-	Matched int
-	Renames Renames
-	// HasConflict is true if the list and the export have different texts of one person in one minute, as after an edit.
+	Entries  []int32 // indexes of List.Entries
+	IsAdded  []bool  // the list lacked the message, its file or its edit
+	Added    int
+	Matched  int
+	Outdated int // messages that the list has in a newer wording
+	Renames  Renames
+	// HasConflict is true if the list and the export have different texts of one person in one minute, and neither is known to replace the other.
 	HasConflict bool
 }
 
 // Add merges an export into the list. isWhole is false if it may hold only what earlier exports lack.
 func (l *List) Add(source int, export []Fingerprint, isWhole bool) Result {
 	numberAlbums(export)
+	dateEdits(export)
 	m := l.match(export, isWhole)
 	l.absorb(m.strays)
 	positions := l.Positions()
@@ -59,7 +62,11 @@ func (l *List) Add(source int, export []Fingerprint, isWhole bool) Result {
 			result.IsAdded[i] = true
 			l.Entries = append(l.Entries, entry)
 		} else {
-			result.IsAdded[i] = l.Entries[m.entries[i]].upgrade(entry)
+			listed := &l.Entries[m.entries[i]]
+			if one.compareWording(listed.Fingerprint) < 0 {
+				result.Outdated++
+			}
+			result.IsAdded[i] = listed.upgrade(entry)
 		}
 		if result.IsAdded[i] {
 			result.Added++
@@ -97,9 +104,9 @@ func (l *List) sortAlbums(m *matching, positions []int32) {
 	}
 }
 
-// upgrade replaces an entry by another copy of its message if that is more complete, and reports whether it is.
+// upgrade replaces an entry by another copy of its message if that is more complete or newer, and reports whether it is.
 func (e *Entry) upgrade(other Entry) bool {
-	gain := other.compareCompleteness(e.Fingerprint)
+	gain := cmp.Or(other.compareCompleteness(e.Fingerprint), other.compareWording(e.Fingerprint))
 	if gain > 0 {
 		*e = other
 		return true

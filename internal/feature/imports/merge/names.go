@@ -24,10 +24,14 @@ func (m *matching) renames() Renames {
 	type names struct{ own, listed uint64 }
 	pairs, totals := map[names]int{}, map[uint64]int{}
 	for i, entry := range m.entries {
-		if entry != unmatched {
-			pairs[names{m.export[i].name, m.list.Entries[entry].name}]++
-			totals[m.export[i].name]++
+		if entry == unmatched {
+			continue
 		}
+		one, listed := m.export[i], m.list.Entries[entry].name
+		if !one.isNamesakeOf(listed) { // the list may have taken two people for one
+			pairs[names{one.name, listed}]++
+		}
+		totals[one.name]++
 	}
 	renames := Renames{}
 	for one, count := range pairs {
@@ -36,4 +40,9 @@ func (m *matching) renames() Renames {
 		}
 	}
 	return renames
+}
+
+// isNamesakeOf reports whether the author's name is another one with a number, as "Sam #2" is of "Sam".
+func (f Fingerprint) isNamesakeOf(name uint64) bool {
+	return f.plainName != 0 && f.plainName == uint32(name)
 }

@@ -62,6 +62,7 @@ func (d *dialect) readBody(r record, name, body string) (e entry) {
 		return e
 	}
 	e.leftOut = d.reasonToLeaveOut(r, name, e.Text)
+	e.Doubtful = e.leftOut == "" && d.isDoubtful(name, e.Text)
 	switch {
 	case e.leftOut != "":
 		e.Text = ""
@@ -138,7 +139,7 @@ func (d *dialect) readIPhoneFile(e *entry, r record) bool {
 	}
 	caption, ownWords := trim(e.Text[:max(at, 0)]), trim(e.Text[max(at, 0):])
 	isShort := !strings.ContainsAny(ownWords, "\n:") && len(strings.Fields(ownWords)) <= maxOmittedWords
-	isMarked := isMarkedRecord && at >= 0 && !isPhrase(d.deleted, ownWords)
+	isMarked := isMarkedRecord && at >= 0 && !isPhrase(d.deleted, ownWords) && !isAdminDeletion(ownWords)
 	isOwn := isMarked && isShort && ownWords != ""
 	if isOwn || omittedInEnglish.MatchString(ownWords) {
 		e.Missing, e.Text = true, caption
@@ -158,11 +159,11 @@ func (d *dialect) reasonToLeaveOut(r record, name, body string) demes.LeftOutRea
 		return demes.LeftOutNotice
 	case d.isIPhone && !isMarked:
 		return ""
-	case isPhrase(d.deleted, body):
+	case isPhrase(d.deleted, body), isMarked && isAdminDeletion(body):
 		return demes.LeftOutDeleted
 	case isPhrase(d.waiting, body):
 		return demes.LeftOutEmpty
-	case isPhrase(d.missedCalls, body), isMarked && d.isIPhoneNotice(name, body):
+	case isPhrase(d.missedCalls, body), isMarked && d.isCertainNotice(markedLine{name, body}):
 		return demes.LeftOutNotice
 	}
 	return ""

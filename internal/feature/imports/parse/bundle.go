@@ -42,6 +42,8 @@ type Manifest struct {
 	// IsWhole is false in the bundles of earlier releases, which left out what other imports had.
 	IsWhole bool  `json:"whole,omitempty"`
 	Later   Later `json:"later,omitzero"`
+	// IsEscaped is false in the bundles of earlier releases, which wrote Telegram's italics between single stars.
+	IsEscaped bool `json:"escaped,omitempty"`
 }
 
 // stored is a message in a page.
@@ -59,7 +61,7 @@ func (e *Export) Write(to io.Writer) error {
 	summary := e.Summary
 	summary.LeftOut, summary.Known, summary.OverLimit, summary.Unused = nil, 0, nil, nil // they are for the importer alone
 	err := e.writeMessages(w, true)
-	m := Manifest{Format: format, Digest: e.Digest, Summary: summary, Pages: w.pages, IsWhole: true, Later: Later{Origins: e.origins}}
+	m := Manifest{Format: format, Digest: e.Digest, Summary: summary, Pages: w.pages, IsWhole: true, IsEscaped: true, Later: Later{Origins: e.origins}}
 	if err == nil && e.Summary.Known > 0 {
 		err = e.writeMessages(w, false)
 		m.Later.Extent, m.Later.Repeats = e.Extent(), w.pages[len(m.Pages):]

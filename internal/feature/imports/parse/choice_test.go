@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 func TestAnArchivesChatIsNoAttachment(t *testing.T) {
@@ -57,14 +58,14 @@ func TestNoContentOfTelegramIsLost(t *testing.T) {
 		`"text": "", "todo_list": {"title": "Pack", "answers": [{"text": "tent", "id": 1}, {"text": ["the ", {"type": "bold", "text": "map"}], "id": 2}]}`:      "Pack¶- tent¶- the **map**",
 		`"type": "service", "actor": "Ann", "action": "todo_append_tasks", "items": [{"text": "rope"}]`:                                                         "- rope",
 		`"text": "", "inline_bot_buttons": [[{"type": "url", "text": "Open", "data": "https://example.org"}, {"type": "callback", "text": "No", "data": "x"}]]`: "[Open] https://example.org¶[No]",
-		`"text": ["price ", {"type": "strikethrough", "text": "100 "}, "80, ", {"type": "spoiler", "text": "he\ndies"}]`:                                        "price ~~100~~ ^80, ||he||¶||dies||",
-		`"text": ["un", {"type": "spoiler", "text": "dead"}, " un", {"type": "bold", "text": "seen"}, {"type": "pre", "text": "a*b"}]`:                          "un^||dead|| unseen¶```¶a*b¶```",
+		`"text": ["price ", {"type": "strikethrough", "text": "100 "}, "80, ", {"type": "spoiler", "text": "he\ndies"}]`:                                        "price ~~100~~ 80, ||he||¶||dies||",
+		`"text": ["un", {"type": "spoiler", "text": "dead"}, " un", {"type": "bold", "text": "seen"}, {"type": "pre", "text": "a*b"}]`:                          "un^||^dead^||^ un^**^seen^**^¶```¶a*b¶```",
 		`"text": "", "place_name": "Cafe", "location_information": {"latitude": 1, "longitude": 2}, "live_location_period_seconds": 60`:                         "geo:1.000000,2.000000¶Cafe",
 		`"text": "", "future": {"type": "card", "blocks": [{"text": "one"}, {"text": "two", "user_id": "user1"}]}`:                                              "one¶two",
 		`"text": "", "paid_stars_amount": 5`: "paid_stars_amount: 5",
 	} {
 		got := shown(t, `{"messages": [{"date": "2024-01-13T09:00:00", "from": "Ann", `+fields+`}]}`, false)
-		got = strings.ReplaceAll(got, zeroWidthSpace, "^")
+		got = strings.ReplaceAll(got, richtext.Separator, "^")
 		if got != "Ann|"+want {
 			t.Errorf("%s:\ngot  %s\nwant Ann|%s", fields, got, want)
 		}

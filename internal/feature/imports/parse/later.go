@@ -9,6 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports/merge"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 // A later export is stored whole, so that it outlasts the earlier ones. What it adds to them is numbered first, and is
@@ -53,6 +54,12 @@ type Outline struct {
 	Origins      []Origin
 }
 
+// fingerprintOf ignores the escapes of a text, which the imports of earlier releases lack.
+func fingerprintOf(m demes.ImportedMessage, file merge.FileSum) merge.Fingerprint {
+	m.Text = richtext.Unescape(m.Text)
+	return merge.FingerprintOf(m, file)
+}
+
 // Outline returns the outline of an export, without ids.
 func (e *Export) Outline() (Outline, error) {
 	o := Outline{Fingerprints: make([]merge.Fingerprint, 0, e.Summary.Messages), Was: make([]Ref, e.Summary.Messages)}
@@ -61,7 +68,7 @@ func (e *Export) Outline() (Outline, error) {
 		if file != nil {
 			sum = file.sum
 		}
-		o.Fingerprints = append(o.Fingerprints, merge.FingerprintOf(m, sum))
+		o.Fingerprints = append(o.Fingerprints, fingerprintOf(m, sum))
 		return nil
 	}, func(entry) {})
 	return o, explain(err)
@@ -88,7 +95,7 @@ func (b *Bundle) Outline(isHere bool, progress func()) (Outline, error) {
 			if err != nil {
 				return Outline{}, err
 			}
-			o.Fingerprints[i], o.Was[i] = merge.FingerprintOf(m.ImportedMessage, sum), m.Was
+			o.Fingerprints[i], o.Was[i] = fingerprintOf(m.ImportedMessage, sum), m.Was
 		}
 		progress()
 	}

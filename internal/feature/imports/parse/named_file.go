@@ -82,7 +82,7 @@ func (n naming) mayBeTyped() bool {
 
 // withNamedFile returns the message of a record that names a file, if e has missed that. Otherwise it returns e.
 func (w *whatsApp) withNamedFile(e entry, r record) entry {
-	isText := e.leftOut == "" && !e.Missing
+	isText := e.leftOut == "" && !e.Missing && !e.Doubtful
 	isPlainText := isText && !endsInBracket(r.rest)
 	if e.attached != "" || r.stamp == "" || isPlainText {
 		return e

@@ -14,6 +14,7 @@ import (
 //   - A marked line is certainly a notice if it stands under the group's name, or names its own author.
 //   - It probably is one if it has the form of a call, if several people have it word for word, or if it consists mostly
 //     of names and of the words of other notices. That does not count for somebody who evidently dictates.
+//     Such a line is kept, as a doubtful one.
 
 const (
 	// maxMarkedLines and maxNoticeLength, in bytes, bound what is learned from.
@@ -36,10 +37,25 @@ func (l markedLine) mayBeNotice() bool {
 	return !strings.Contains(l.body, "\n") && !strings.Contains(l.body, "://")
 }
 
-// isIPhoneNotice reports whether a body that begins with a direction mark is about the chat or a call.
-func (d *dialect) isIPhoneNotice(name, body string) bool {
-	line := markedLine{name, body}
-	return d.probableNotices[line] || d.isCertainNotice(line)
+// isDoubtful reports whether a body is probably WhatsApp's own. Android has no mark that would prove it.
+func (d *dialect) isDoubtful(name, body string) bool {
+	return d.probableNotices[markedLine{name, body}] || !d.isIPhone && isAdminDeletion(body)
+}
+
+var adminWord = words(`\b(?:admin|amministrat|beheerder)|админ`)
+
+// isAdminDeletion reports whether a line names an admin, and has all words of a phrase for a deleted message. The
+// wording of the rest differs between languages and releases.
+func isAdminDeletion(line string) bool {
+	if phraseOf(line) == "" || strings.Contains(line, "\n") || !adminWord.MatchString(line) {
+		return false
+	}
+	has := vocabulary{}
+	has.add(line)
+	fits := func(phrase string) bool {
+		return !slices.ContainsFunc(wordsOf(phrase), func(word string) bool { return !has[word] })
+	}
+	return slices.ContainsFunc(languages, func(l *language) bool { return slices.ContainsFunc(l.deleted, fits) })
 }
 
 func (d *dialect) isCertainNotice(l markedLine) bool {

@@ -42,6 +42,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
 	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/text/plaintext"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 // Limits of an export.
@@ -167,7 +168,7 @@ func readText(t text, size int64, files map[string]*member, how Reading) (*Expor
 	if e.Summary.Messages == 0 && slices.ContainsFunc(e.Summary.LeftOut, isPresent) {
 		return nil, refuse("This chat already has all messages of the file.")
 	}
-	if e.Summary.Messages == 0 {
+	if len(e.Summary.People) == 0 {
 		return nil, errNoMessages
 	}
 	return e, nil
@@ -292,7 +293,7 @@ func (e *Export) messages(do func(demes.ImportedMessage, *member) error, skip fu
 		}
 		m.Name, m.Missing = cleanName(m.Name), m.Missing || one.attached != "" && file == nil
 		if m.Missing && one.document != "" {
-			m.Text = trim(one.document + "\n" + m.Text)
+			m.Text = withDocument(one.document, m.Text)
 		}
 		isEmpty := m.Text == "" && file == nil && !m.Missing
 		if isEmpty && one.leftOut == "" {
@@ -314,6 +315,14 @@ func (e *Export) messages(do func(demes.ImportedMessage, *member) error, skip fu
 		m.Number = number
 		return do(m, file)
 	})
+}
+
+// withDocument returns a text that begins with the name of a missing document. WhatsApp's caption may do so already.
+func withDocument(name, text string) string {
+	if strings.HasPrefix(text, name) {
+		return text
+	}
+	return richtext.Simplify(strings.TrimRight(richtext.Escape(trim(name))+"\n"+text, " \n"))
 }
 
 const (
@@ -348,7 +357,9 @@ func (e *Export) count() error {
 	e.textSize = 0
 	s, written, digest := &e.Summary, map[string]int{}, sha256.New()
 	err := e.messages(func(m demes.ImportedMessage, file *member) error {
-		written[m.Name]++
+		if !m.Doubtful { // it may have no author
+			written[m.Name]++
+		}
 		if len(written) > MaxPeople {
 			return tooLarge("A chat can have up to 10,000 people.")
 		}
@@ -372,6 +383,7 @@ func (e *Export) count() error {
 		return nil
 	}, e.countSkipped)
 	s.People = slices.SortedFunc(maps.Keys(written), func(a, b string) int { return cmp.Or(cmp.Compare(written[b], written[a]), cmp.Compare(a, b)) })
+	s.People, s.Authors = append([]string{}, s.People...), []demes.ImportAuthor{} // a later export may add only doubtful lines
 	for _, name := range s.People {
 		s.Authors = append(s.Authors, demes.ImportAuthor{Name: name, Messages: written[name]})
 	}

@@ -100,9 +100,12 @@ func (s *saved) isPresent(said transcript.Said) bool {
 
 // each gives an entry for each file of a message. The first has the text.
 func (s *saved) each(do func(entry) error) error {
-	number := 0
+	people, number := namesakes{}, 0
 	return s.EachSaid(func(said transcript.Said) error {
 		number++
+		if said.Account != (demes.AccountID{}) {
+			said.Author = people.name(said.Author, said.Account.String())
+		}
 		if s.isPresent(said) {
 			return do(entry{leftOut: demes.LeftOutPresent, number: number, original: said.Author + ": " + said.Text})
 		}
@@ -129,7 +132,7 @@ func (s *saved) withFile(one entry, f transcript.File) entry {
 	}
 	if file := s.files[key]; file != nil && !f.Missing {
 		file.title, file.isVoice = f.Name, f.Voice
-		one.attached = key
+		one.attached, one.Spoiler = key, f.Spoiler
 		return one
 	}
 	one.Missing = true

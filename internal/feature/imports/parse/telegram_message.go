@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 const deletedAccount = "Deleted Account"
@@ -25,24 +26,27 @@ type telegramMessage struct {
 
 // telegramFields are the fields of a message that are understood.
 type telegramFields struct {
-	Type      string
-	Date      string
-	Unix      json.Number `json:"date_unixtime"` // older exports lack it
-	Edited    string
-	From      string          // null for a deleted account
-	FromID    json.RawMessage `json:"from_id"` // a number in older exports
-	Actor     string          // of a service message
-	ActorID   json.RawMessage `json:"actor_id"`
-	Action    string
-	Source    json.RawMessage `json:"forwarded_from"` // a name, or null
-	Text      telegramText
-	Photo     string
-	File      string
-	FileName  string `json:"file_name"`
-	MediaType string `json:"media_type"` // empty for a document
-	Reactions json.RawMessage
-	Emoji     string `json:"sticker_emoji"`
-	Poll      *struct {
+	ID         json.Number
+	Type       string
+	Date       string
+	Unix       json.Number `json:"date_unixtime"` // older exports lack it
+	Edited     string
+	EditedUnix json.Number     `json:"edited_unixtime"`
+	IsSpoiler  bool            `json:"media_spoiler"`
+	From       string          // null for a deleted account
+	FromID     json.RawMessage `json:"from_id"` // a number in older exports
+	Actor      string          // of a service message
+	ActorID    json.RawMessage `json:"actor_id"`
+	Action     string
+	Source     json.RawMessage `json:"forwarded_from"` // a name, or null
+	Text       telegramText
+	Photo      string
+	File       string
+	FileName   string `json:"file_name"`
+	MediaType  string `json:"media_type"` // empty for a document
+	Reactions  json.RawMessage
+	Emoji      string `json:"sticker_emoji"`
+	Poll       *struct {
 		Question telegramText
 		Answers  []struct {
 			Text   telegramText
@@ -103,18 +107,22 @@ func (m *telegramMessage) author() (name, id string) {
 func (m *telegramMessage) entry(zone *time.Location) (e entry, hasDate bool) {
 	name, _ := m.author()
 	e.Name, e.Edited = cmp.Or(name, deletedAccount), m.isEdited()
+	e.SourceID, _ = m.ID.Int64() // without one, edits are found by their time
+	e.Spoiler = m.IsSpoiler
 	lines := m.understoodLines()
 	if m.Type != "service" {
 		e.attached = cmp.Or(m.Photo, m.File) // a file that is left out has a sentence for a path
-		lines = append(lines, m.otherLines(len(lines) == 0 && e.attached == "")...)
+		for _, line := range m.otherLines(len(lines) == 0 && e.attached == "") {
+			lines = append(lines, richtext.Escape(line))
+		}
 	}
 	if m.MediaType == "" {
 		e.document = m.FileName
 	}
 	if source := deletedAccount; m.Source != nil && json.Unmarshal(m.Source, &source) == nil {
-		lines = slices.Insert(lines, 0, "↪ "+cleanName(source)) // a sign needs no translation
+		lines = slices.Insert(lines, 0, "↪ "+richtext.Escape(cleanName(source))) // a sign needs no translation
 	}
-	e.Text = strings.Trim(strings.Join(lines, "\n"), "\n")
+	e.Text = richtext.Simplify(strings.Trim(strings.Join(lines, "\n"), "\n"))
 	switch {
 	case e.Text != "" || e.attached != "":
 	case m.Type == "service":
@@ -122,13 +130,22 @@ func (m *telegramMessage) entry(zone *time.Location) (e entry, hasDate bool) {
 	default:
 		e.leftOut, e.original = demes.LeftOutEmpty, m.Date+" "+e.Name+": "+m.Type
 	}
-	var err error
-	if seconds, bad := strconv.ParseInt(m.Unix.String(), 10, 64); bad == nil {
-		e.SentAt = time.Unix(seconds, 0).UTC()
-	} else {
-		e.SentAt, err = time.ParseInLocation("2006-01-02T15:04:05", m.Date, zone)
+	e.SentAt, hasDate = telegramTime(m.Unix, m.Date, zone)
+	if at, isChanged := telegramTime(m.EditedUnix, m.Edited, zone); isChanged && at.Year() > 1970 {
+		e.ChangedAt = at.UTC()
 	}
-	return e, err == nil && e.SentAt.Year() >= 1970 && e.SentAt.Year() < 2100
+	return e, hasDate
+}
+
+// telegramTime reads a time from its Unix seconds, or else from its text.
+func telegramTime(unix json.Number, text string, zone *time.Location) (at time.Time, isValid bool) {
+	seconds, err := unix.Int64()
+	if err == nil {
+		at = time.Unix(seconds, 0).UTC()
+	} else {
+		at, err = time.ParseInLocation("2006-01-02T15:04:05", text, zone)
+	}
+	return at, err == nil && at.Year() >= 1970 && at.Year() < 2100
 }
 
 // isEdited reports whether a message was edited. Telegram also sets that time when somebody reacts.
@@ -156,14 +173,14 @@ func (m *telegramMessage) understoodLines() []string {
 		lines = append(lines, fmt.Sprintf("geo:%.6f,%.6f", p.Latitude, p.Longitude))
 	}
 	if c := m.Contact; c != nil {
-		lines = append(lines, strings.Join(strings.Fields(c.First+" "+c.Last+" "+c.Phone), " "))
+		lines = append(lines, richtext.Escape(strings.Join(strings.Fields(c.First+" "+c.Last+" "+c.Phone), " ")))
 	}
 	for _, button := range slices.Concat(m.Buttons...) {
 		line := "[" + button.Text + "]"
 		if button.Type == "url" {
 			line += " " + button.Data
 		}
-		lines = append(lines, line)
+		lines = append(lines, richtext.Escape(line))
 	}
 	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 }

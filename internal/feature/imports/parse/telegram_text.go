@@ -3,11 +3,12 @@ package parse
 import (
 	"encoding/json"
 	"strings"
-	"unicode"
-	"unicode/utf8"
+
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
-// telegramText is a string, or a list of strings and formatted parts. It is converted to the chat's own markup.
+// telegramText is a string, or a list of strings and formatted parts. It is converted to the chat's own markup, with
+// all escapes and separators that it may need. richtext.Simplify drops those that a whole message does not.
 type telegramText string
 
 type textPart struct{ Type, Text, Href string }
@@ -22,75 +23,80 @@ func (p *textPart) UnmarshalJSON(raw []byte) error {
 }
 
 // UnmarshalJSON reads either form.
-func (t *telegramText) UnmarshalJSON(raw []byte) error {
-	if raw[0] != '[' {
-		return json.Unmarshal(raw, (*string)(t))
+func (t *telegramText) UnmarshalJSON(raw []byte) (err error) {
+	parts := make([]textPart, 1)
+	if raw[0] == '[' {
+		err = json.Unmarshal(raw, &parts)
+	} else {
+		err = json.Unmarshal(raw, &parts[0].Text)
 	}
-	var parts []textPart
-	if err := json.Unmarshal(raw, &parts); err != nil {
-		return err
-	}
-	var text strings.Builder
-	for i, part := range parts {
-		before, _ := utf8.DecodeLastRuneInString(text.String())
-		after := utf8.RuneError
-		if i+1 < len(parts) {
-			after, _ = utf8.DecodeRuneInString(parts[i+1].Text)
-		}
-		text.WriteString(part.marked(before, after))
-	}
-	*t = telegramText(text.String())
-	return nil
+	*t = telegramText(markupOf(parts))
+	return err
 }
 
-// zeroWidthSpace separates a mark from a word, within which it would be only a character.
-const zeroWidthSpace = "\u200b"
+// markupOf joins the parts of a text. A block gets lines of its own.
+func markupOf(parts []textPart) string {
+	var out, plain strings.Builder
+	followsBlock := false
+	write := func(markup string, isBlock bool) {
+		if markup == "" {
+			return
+		}
+		hasBreak := out.Len() == 0 || strings.HasSuffix(out.String(), "\n") || strings.HasPrefix(markup, "\n")
+		if (isBlock || followsBlock) && !hasBreak {
+			out.WriteByte('\n')
+		}
+		out.WriteString(markup)
+		followsBlock = isBlock
+	}
+	for _, part := range parts {
+		markup, isBlock := part.markup()
+		if markup == "" { // neighbours are escaped together, since they can form a mark or an address
+			plain.WriteString(part.plain())
+			continue
+		}
+		write(richtext.Escape(plain.String()), false)
+		plain.Reset()
+		write(markup, isBlock)
+	}
+	write(richtext.Escape(plain.String()), false)
+	return out.String()
+}
 
-// marked returns the text of a part with its marks. before and after are the characters beside it, or utf8.RuneError.
-func (p textPart) marked(before, after rune) string {
-	touches := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsNumber(r) || unicode.IsMark(r) }
+// plain returns the text of a part, with the address behind it.
+func (p textPart) plain() string {
 	if p.Href != "" && p.Href != p.Text {
 		return p.Text + " (" + p.Href + ")"
-	}
-	switch mark := inlineMarks[p.Type]; {
-	case p.Type == "spoiler" || p.Type == "strikethrough": // without their marks, these would say something else
-		text := enclose(strings.ReplaceAll(p.Text, mark[:1], zeroWidthSpace+mark[:1]+zeroWidthSpace), mark)
-		if touches(before) || strings.ContainsRune(")]|", before) {
-			text = zeroWidthSpace + text
-		}
-		if touches(after) {
-			text += zeroWidthSpace
-		}
-		return text
-	case mark != "":
-		needsNoMarks := touches(before) || touches(after) || strings.Contains(p.Text, mark[:1])
-		if !needsNoMarks {
-			return enclose(p.Text, mark)
-		}
-	case p.Type == "pre" && !strings.Contains(p.Text, "```"):
-		return lineBreakBeside(before) + "```\n" + strings.Trim(p.Text, "\n") + "\n```" + lineBreakBeside(after)
-	case p.Type == "blockquote":
-		return lineBreakBeside(before) + "> " + strings.ReplaceAll(p.Text, "\n", "\n> ") + lineBreakBeside(after)
 	}
 	return p.Text
 }
 
-var inlineMarks = map[string]string{"spoiler": "||", "strikethrough": "~~", "bold": "**", "italic": "*", "code": "`"}
+var inlineMarks = map[string]string{"spoiler": "||", "strikethrough": "~~", "bold": "**", "italic": "_"}
 
-// lineBreakBeside returns what puts a block on lines of its own, given the character beside it.
-func lineBreakBeside(r rune) string {
-	if r == '\n' || r == utf8.RuneError {
-		return ""
+const fence = "```"
+
+// markup returns a formatted part with its marks, or "" if the chat has no such format or cannot put this text in it.
+func (p textPart) markup() (text string, isBlock bool) {
+	switch mark := inlineMarks[p.Type]; {
+	case strings.TrimSpace(p.Text) == "":
+	case mark != "":
+		return enclose(p.Text, mark, func(line string) string { return richtext.Separator + richtext.Escape(line) + richtext.Separator }), false
+	case p.Type == "code" && !strings.Contains(p.Text, "`"):
+		return enclose(p.Text, "`", richtext.Unescape), false
+	case p.Type == "pre" && !strings.Contains(p.Text, fence):
+		return fence + "\n" + strings.Trim(p.Text, "\n") + "\n" + fence, true
+	case p.Type == "blockquote":
+		return "> " + strings.ReplaceAll(richtext.Escape(p.Text), "\n", "\n> "), true
 	}
-	return "\n"
+	return "", false
 }
 
-// enclose puts a mark around each line of a text, inside its outer spaces.
-func enclose(text, mark string) string {
+// enclose converts each line of a text, and puts a mark around it, inside its outer spaces.
+func enclose(text, mark string, convert func(string) string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
 		if inner := strings.TrimSpace(line); inner != "" {
-			lines[i] = strings.Replace(line, inner, mark+inner+mark, 1)
+			lines[i] = strings.Replace(line, inner, richtext.Separator+mark+convert(inner)+mark+richtext.Separator, 1)
 		}
 	}
 	return strings.Join(lines, "\n")

@@ -3,6 +3,7 @@ package parse
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -55,7 +56,7 @@ func (p phone) typedText(r *rand.Rand, now time.Time) string {
 	return strings.Join(lines, "\n")
 }
 
-// The converse holds too: no notice becomes a message, a part of one, or a person.
+// The converse holds too: no notice becomes a message, a part of one, or a person. It may stay as a doubtful line.
 func TestEveryTypedLineSurvives(t *testing.T) {
 	names := []string{"Ana", "Ben", `Ben 6'2"`, "+49 151 000", `Bo "B" Ek`}
 	for seed := range uint64(10 * len(phones)) {
@@ -83,13 +84,15 @@ func TestEveryTypedLineSurvives(t *testing.T) {
 		for _, name := range names { // a chat goes on, so the dates that were typed lie ahead of it
 			write("", name, "bye", "bye")
 		}
-		got := strings.Split(shown(t, file, true), "\n")
+		lines := strings.Split(shown(t, file, true), "\n")
+		got := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return strings.HasSuffix(line, "|doubtful") })
+		doubtful := len(lines) - len(got)
 		for i := range want {
 			if i >= len(got) || got[i] != want[i] {
 				t.Fatalf("seed %d: message %d is\n%q, want\n%q, in\n%s", seed, i+1, got[min(i, len(got)-1)], want[i], file)
 			}
 		}
-		if s := bundleOf(t, file).Summary; s.Messages != len(want) || s.Skipped != notices || len(s.People) != len(names) {
+		if s := bundleOf(t, file).Summary; s.Messages != len(want)+doubtful || s.Skipped != notices-doubtful || len(s.People) != len(names) {
 			t.Fatalf("seed %d: %d messages of %q and %d left out, want %d and %d", seed, s.Messages, s.People, s.Skipped, len(want), notices)
 		}
 	}
@@ -98,14 +101,19 @@ func TestEveryTypedLineSurvives(t *testing.T) {
 func TestDoubtfulLinesOfShortChats(t *testing.T) {
 	const us, iPhone = "3/20/24, 10:00 AM - ", "[20.03.24, 10:00:00] "
 	for file, want := range map[string]string{
-		us + "Ana: games\n4/6/24 9:00 - home\n25/4/24 18:00 - Berlin\nbring water":    "Ana|games¶4/6/24 9:00 - home¶25/4/24 18:00 - Berlin¶bring water",
-		us + "Ana: games\n25/4/24, 6:00 PM - Berlin: Olympia\n" + us + "Ana: ok":      "Ana|games¶25/4/24, 6:00 PM - Berlin: Olympia\nAna|ok",
-		us + "Ben: Reminder: rent\n" + us + "Ben: Reminder: bins":                     "Ben|Reminder: rent\nBen|Reminder: bins",
-		us + "Ben: plan.pdf (file attached)":                                          "Ben|plan.pdf|missing",
-		"20/03/17 10:00:00: Ben: - milk":                                              "Ben|- milk",
-		iPhone + "Ana: \u200eI left the keys under the mat":                           "Ana|I left the keys under the mat",
-		leftToRight + iPhone + "Ana: plan.txt \u200edocument manquant":                "Ana|plan.txt|missing",
-		"20.03.24, 10:00 - Ana: <Medien ausgeschlossen>\n20.03.24, 10:01 - Ben: null": "Ana||missing\nBen|null",
+		us + "Ana: games\n4/6/24 9:00 - home\n25/4/24 18:00 - Berlin\nbring water":                               "Ana|games¶4/6/24 9:00 - home¶25/4/24 18:00 - Berlin¶bring water",
+		us + "Ana: games\n25/4/24, 6:00 PM - Berlin: Olympia\n" + us + "Ana: ok":                                 "Ana|games¶25/4/24, 6:00 PM - Berlin: Olympia\nAna|ok",
+		us + "Ben: Reminder: rent\n" + us + "Ben: Reminder: bins":                                                "Ben|Reminder: rent\nBen|Reminder: bins",
+		us + "Ana: the log:\n" + us + "boiler off\n" + us + "Ana added Cy\n" + us + "Ana: ok":                    "Ana|the log:\n?|boiler off|doubtful\nAna|ok",
+		iPhone + "Ana: oi\n" + iPhone + "Ben: \u200eMensagem apagada por um admin (você)":                        "Ana|oi",
+		iPhone + "Ana: hi\n" + leftToRight + iPhone + "Ben: \u200eDiese Nachricht wurde von Admin Ana gelöscht.": "Ana|hi",
+		iPhone + "Ben: This message was deleted by admin Ana":                                                    "Ben|This message was deleted by admin Ana",
+		us + "Ana: hi\n" + us + "Ben: This message was deleted by admin Ana":                                     "Ana|hi\nBen|This message was deleted by admin Ana|doubtful",
+		us + "Ben: plan.pdf (file attached)":                                                                     "Ben|plan.pdf|missing",
+		"20/03/17 10:00:00: Ben: - milk":                                                                         "Ben|- milk",
+		iPhone + "Ana: \u200eI left the keys under the mat":                                                      "Ana|I left the keys under the mat",
+		leftToRight + iPhone + "Ana: plan.txt \u200edocument manquant":                                           "Ana|plan.txt|missing",
+		"20.03.24, 10:00 - Ana: <Medien ausgeschlossen>\n20.03.24, 10:01 - Ben: null":                            "Ana||missing\nBen|null",
 	} {
 		if got := shown(t, file, false); got != want {
 			t.Errorf("%q: got %q, want %q", file, got, want)
@@ -129,12 +137,12 @@ func TestTheSummaryShowsAllThatIsLeftOut(t *testing.T) {
 func TestAMarkedLineIsJudgedByTheOtherNotices(t *testing.T) {
 	const notices = "Cy: ^Cy ändrade gruppens beskrivning\nAna: ^Detta meddelande raderades\nBen: ^Detta meddelande raderades\n"
 	for lines, want := range map[string]string{
-		"Ana: ^Du ändrade gruppens beskrivning":                   "",
+		"Ana: ^Du ändrade gruppens beskrivning":                   "\nAna|Du ändrade gruppens beskrivning|doubtful",
 		"Ana: ^Banana och Ananas till Ben":                        "\nAna|Banana och Ananas till Ben",
 		"Di: ^a\nDi: ^b\nDi: ^c\nDi: ^d\nDi: ^e\nDi: ^Ja, ^gärna": "\nDi|a\nDi|b\nDi|c\nDi|d\nDi|e\nDi|Ja, gärna",
 	} {
 		file := strings.NewReplacer("\n", "\n[20.03.24, 10:00:00] ", "^", leftToRight).Replace("\nAna: hej\n" + notices + lines)
-		if got := shown(t, file, false); got != "Ana|hej"+want {
+		if got := shown(t, file, false); got != "Ana|hej\nAna|Detta meddelande raderades|doubtful\nBen|Detta meddelande raderades|doubtful"+want {
 			t.Errorf("%q: got %q", lines, got)
 		}
 	}

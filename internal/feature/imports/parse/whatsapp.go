@@ -92,7 +92,11 @@ func (w *whatsApp) records(do func(record) error) error {
 	return end()
 }
 
+// nobody is the name of a doubtful line that has none.
+const nobody = "?"
+
 func (w *whatsApp) each(do func(entry) error) error {
+	hasMessage := false
 	return w.records(func(r record) error {
 		e := entry{leftOut: demes.LeftOutNotice}
 		name, body, hasName := w.cutAuthor(r.rest)
@@ -105,8 +109,12 @@ func (w *whatsApp) each(do func(entry) error) error {
 				name, body = name+": "+more, after
 			}
 			e = w.dialect.readBody(r, name, body)
+		case hasMessage && noticeIn(r.rest) == noNotice: // somebody may have pasted it, as from a log
+			e = entry{}
+			e.Name, e.Text, e.Doubtful = nobody, trim(r.rest), true
 		}
 		e = w.withNamedFile(e, r)
+		hasMessage = hasMessage || e.leftOut == ""
 		e.SentAt, e.number, e.original = r.at, r.line, r.stamp+r.rest
 		return do(e)
 	})

@@ -54,7 +54,7 @@ func shown(t *testing.T, file string, withTime bool) string {
 		if m.File != nil {
 			line += "|" + m.File.Name + " " + m.File.Type
 		}
-		lines = append(lines, line+map[bool]string{true: "|missing"}[m.Missing]+map[bool]string{true: "|edited"}[m.Edited])
+		lines = append(lines, line+map[bool]string{true: "|missing"}[m.Missing]+map[bool]string{true: "|edited"}[m.Edited]+map[bool]string{true: "|doubtful"}[m.Doubtful])
 	}
 	return strings.Join(lines, "\n")
 }
