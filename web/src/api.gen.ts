@@ -2838,6 +2838,8 @@ export interface components {
             decides_by_mail?: boolean;
             /** @description Plain text, in one or more lines. */
             description?: string;
+            /** @description The description with its links, if it has any. */
+            description_tree?: components["schemas"]["TextNode"][];
             desk: components["schemas"]["Desk"];
             /** @description Devices whose letters show the chat in another order. */
             dissenters?: components["schemas"]["Peer"][];

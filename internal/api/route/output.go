@@ -38,6 +38,7 @@ func WholeChat(chat demes.ChatView) demes.ChatView {
 	chat.Succession = List(chat.Succession)
 	chat.Latency.Devices = List(chat.Latency.Devices)
 	chat.Latency.RTTms = List(chat.Latency.RTTms)
+	chat.DescriptionTree = richtext.ParseLinks(chat.Description)
 	if chat.Apart != nil {
 		apart := *chat.Apart // the node shares its view with other callers
 		apart.People = List(apart.People)

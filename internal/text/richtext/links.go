@@ -6,6 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
@@ -38,6 +39,21 @@ func links(text string) (found []link) {
 		at += length
 	}
 	return found
+}
+
+// ParseLinks is like Parse, for a plain text: it reads only the addresses. It returns nil if there are none.
+func ParseLinks(text string) []demes.TextNode {
+	w, at := new(writer), 0
+	for _, found := range links(text) {
+		w.addPlain(text[at:found.from])
+		at = found.from + w.link(text[found.from:found.to], found.scheme, false)
+	}
+	if at == 0 {
+		return nil
+	}
+	w.addPlain(text[at:])
+	isEmpty := func(node demes.TextNode) bool { return node.Text == "" }
+	return []demes.TextNode{{Kind: demes.TextParagraph, Children: slices.DeleteFunc(w.nodes, isEmpty)}}
 }
 
 // address reads a text that begins with a word. If that is no address, the length is of what

@@ -129,3 +129,14 @@ func FuzzLinks(f *testing.F) {
 		}
 	})
 }
+
+func TestAPlainTextHasOnlyItsLinks(t *testing.T) {
+	if tree := ParseLinks("*no* address"); tree != nil {
+		t.Errorf("got %+v", tree)
+	}
+	const text = "example.org/a is *the* plan\n- see https://example.org"
+	tree := ParseLinks(text)
+	if got := flatten(tree); got != text+"\n" || len(tree[0].Children) != 3 || tree[0].Children[0].Href != "https://example.org/a" {
+		t.Errorf("got %+v", tree)
+	}
+}

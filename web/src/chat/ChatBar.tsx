@@ -55,7 +55,7 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
   const others = all.filter((person) => !person.you)
   const [other] = others
   if (!canConnect && other !== undefined) return <>{headcount(chat)}</>
-  const notIn = chat.mailbox === true ? t('gets your messages after joining') : t('gets your messages when you’re both online')
+  const notIn = chat.mailbox === true ? t('invited') : t('gets your messages when you’re both online')
   if (partnerOf(chat) !== undefined) return <span>{other === undefined ? notIn : presence(other, isPhoneChat(chat))}</span>
   if (!isGroup(chat)) return <>{t('Nobody else is here')}</>
   if (other === undefined) {

@@ -12,6 +12,7 @@ import { Partner } from '../members/PersonLink'
 import { ScheduledLine } from '../scheduled/ScheduledLine'
 import { serversThatDropped, serversWithWarnings } from '../server/warnings'
 import { useNames, useStore } from '../state/context'
+import { invitationAnew } from '../state/directory'
 import { ONE_COLUMN, PANEL_BESIDE, useMedia } from '../ui/useMedia'
 import { isGroup, partnerOf } from '../state/partner'
 import { storedPanel } from '../state/storage'
@@ -34,6 +35,7 @@ import { findShortcut } from '../ui/shortcut'
 
 const SteadyHostHint = later(async () => (await import('../host/SteadyHost')).SteadyHostHint)
 const AdminHint = later(async () => (await import('../members/AdminHint')).AdminHint)
+const InvitedAnew = soon(async () => (await import('../anew/InvitedAnew')).InvitedAnew)
 const SuccessorBar = soon(async () => (await import('../anew/SuccessorBar')).SuccessorBar)
 const WakingHint = soon(async () => (await import('../notifications/NotifyHint')).WakingHint)
 const StatusLine = soon(async () => (await import('../status/StatusLine')).StatusLine)
@@ -88,6 +90,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
   const [choosingDate, setChoosingDate] = useState(false)
   const target = useComposerTarget(room, me)
   const live = chat.phase === 'live'
+  const fresh = useStore((state) => invitationAnew(state.rooms, chat))
   const hidesList = useMedia(ONE_COLUMN)
   const isInCall = useCalls(({ own }) => own !== null)
   useChatKeys({ 'Alt+M': panel.toggle, 'Alt+I': () => live && isGroup(chat) && setInviting(true) })
@@ -118,6 +121,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         />
         <Boundary><ChatCall chat={chat} names={names} /></Boundary>
         <Banners chat={chat} />
+        {fresh !== undefined && chat.successor === undefined && <InvitedAnew fresh={fresh} />}
         <Knocks chat={chat} />
         <ApartLine chat={chat} onInvite={() => setInviting(true)} />
         {chat.server_request !== undefined && <ServerRequestLine chat={chat} request={chat.server_request} names={names} />}

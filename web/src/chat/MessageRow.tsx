@@ -176,7 +176,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         <Reactions message={message} names={names} me={me} open={rights.react} />
         <Replies message={message} />
         {mine && message.state === 'failed' && (
-          <FailedHelp problem={message.problem} text={message.text} onRetry={(button) => onAction('resend', message, button)} />
+          <FailedHelp problem={message.problem} text={message.text} onRetry={rights.resend ? (button) => onAction('resend', message, button) : undefined} />
         )}
       </div>
     </article>

@@ -3,6 +3,7 @@ import { QueuedFiles } from '../files/Attachments'
 import { LinkCard } from '../previews/LinkCard'
 import { useSession, useStore } from '../state/context'
 import { hasLostFiles } from '../state/outbox'
+import { canPost } from '../state/rights'
 import type { Queued } from '../state/state'
 import { findMessage } from '../state/thread'
 import { clockTime } from '../text/time'
@@ -28,6 +29,7 @@ function Quote({ chat, id }: { chat: string; id: string }) {
 export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
   const session = useSession()
   const { problem } = item
+  const isBarred = useStore(({ rooms: { [chat]: room } }) => room !== undefined && room.chat.phase !== 'lobby' && !canPost(room.chat, room.chat.me))
   const words = problem === undefined ? t('Waiting to send') : t('Not sent')
   const isLeaving = item.sending && item.files === undefined // a text is gone before the warning could be read
   const warns = item.volatile === true && problem === undefined && !isLeaving
@@ -55,7 +57,7 @@ export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
           <FailedHelp
             problem={problem}
             text={item.text}
-            onRetry={hasLostFiles(item) ? undefined : () => session.outbox.retry(chat, item.key)}
+            onRetry={hasLostFiles(item) || isBarred ? undefined : () => session.outbox.retry(chat, item.key)}
             onDiscard={() => session.outbox.drop(chat, item.key)}
           />
         )}

@@ -7,7 +7,7 @@ export type MembersView = ReturnType<typeof useMembers>
 
 /** Values that depend only on the members and their rights. They stay the same objects until those change, so that rows do not render again. */
 export function useMembers(now: Chat, me: string) {
-  const key = JSON.stringify([now.phase, now.settings.admins_post, now.members.map((member) => [member.device, member.account, member.role, member.name])])
+  const key = JSON.stringify([now.phase, now.successor, now.settings.admins_post, now.members.map((member) => [member.device, member.account, member.role, member.name])])
   const [same, setSame] = useState({ key, chat: now })
   if (same.key !== key) setSame({ key, chat: now })
   const { chat } = same

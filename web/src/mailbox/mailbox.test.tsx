@@ -111,6 +111,10 @@ describe('the signs', () => {
     expect(mailedSign(chat({ status, members: [alice, { ...bob, no_mailbox: true }, ...more] }))).toBe(sign)
   })
 
+  it('count on a new browser to read the mailbox at its server', () => {
+    expect(mailedSign(chat({ status, members: [alice, { ...bob, no_mailbox: true, browser: true, linkable: true }] }))).toBe('Waiting for bob. You can close DeMes.')
+  })
+
   it.each([
     ['posting', 'Not sent yet. Keep DeMes open.'],
     [undefined, MAILED],

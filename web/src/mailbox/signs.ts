@@ -1,5 +1,5 @@
 /** What the page says of messages and joins that go by a mailbox. "You can close DeMes" needs the node's word. */
-import type { Chat, Join } from '../api/types'
+import type { Chat, Join, Member } from '../api/types'
 import { isBeingRemoved, people, type Person } from '../state/people'
 import { unreachableDevices } from '../state/unreachable'
 import { withClosing } from '../status/closing'
@@ -12,7 +12,9 @@ import { t } from '../words/words'
 /** With more people, the sign names nobody. */
 const MOST_NAMES = 3
 
-const reads = ({ devices }: Person) => devices.some((device) => device.no_mailbox !== true || device.long_away === true)
+/** A browser reads the mailbox at its chat's server, also if it has written no letter yet. */
+const isExpected = ({ no_mailbox, linkable, long_away }: Member) => no_mailbox !== true || (linkable === true && long_away !== true)
+const reads = ({ devices }: Person) => devices.some((device) => isExpected(device) || device.long_away === true)
 
 /** The sign of a message that a relay has taken. It promises nothing for people who may never read the mailbox, or are being removed. */
 export function mailedSign(chat: Chat, names: ReadonlyMap<string, string> = new Map()): string {
@@ -32,7 +34,7 @@ export function mailedSign(chat: Chat, names: ReadonlyMap<string, string> = new 
 }
 
 function areAllLongAway({ members, me, invited = [] }: Chat): boolean {
-  const readers = members.filter((member) => member.device !== me && member.keeper !== true && member.no_mailbox !== true)
+  const readers = members.filter((member) => member.device !== me && member.keeper !== true && isExpected(member))
   return invited.length === 0 && readers.length === 0
 }
 

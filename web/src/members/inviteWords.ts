@@ -29,12 +29,13 @@ function aboutLink(state: InviteState, invite: Invite): (string | false)[] {
   const { chat, byMail, canConnect, network } = state
   const isDirect = !byMail && canConnect
   const forBrowsers = isForBrowsers(state)
+  const mayAskLater = othersDecide(chat) || chat.members.some(({ server }) => server?.in_use === true) // a server holds the request
   return [
     forBrowsers && !byMail && t('Guests in a browser need the mailbox.'),
-    forBrowsers && byMail && !othersDecide(chat) && t('Guests can join in a browser while you keep DeMes open.'),
+    forBrowsers && byMail && !mayAskLater && t('Guests can join in a browser while you keep DeMes open.'),
     isDirect && isLocalOnly(network) && t('Right now, this link only works on your network.'),
     t('Up to {n} people can use this link until {date}.', { n: USES, date: formatDate(invite.expires_at) }),
-    forBrowsers && byMail && othersDecide(chat) && t('Guests can join in a browser. They are told who has to open DeMes to let them in.'),
+    forBrowsers && byMail && mayAskLater && t('Guests can join in a browser. They are told who has to open DeMes to let them in.'),
     byMail && !isWebLink(invite.link) && t('Guests can open this link while you’re offline. They are told who has to open DeMes to let them in.'),
     isDirect && invite.only_here === true && t('This link names only this device. While it is offline, guests wait, unless another member is in their network. Once others have joined, send the invitation again.'),
   ]

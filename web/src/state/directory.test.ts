@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Chat } from '../api/types'
 import { after, chat, live, member, message, node } from '../testing/samples'
 import { displayName, displayNames, Namesakes } from '../text/namesakes'
-import { chatTitle, everybody } from './directory'
+import { chatTitle, everybody, invitationAnew, wholeTitle } from './directory'
 import { reduce } from './reduce'
 
 const person = (id: string, name: string) => member(id, { account: id, name })
@@ -44,4 +44,20 @@ it('does not compare names again for a message', () => {
 it('knows an empty chat by its field, whatever the node calls it', () => {
   const empty = chat({ title: 'Any words', untitled: true, empty: true, members: [me] })
   expect(chatTitle(roomsOf(empty), empty)).toBe('Empty chat')
+})
+
+it('marks a new start of a group until it is accepted, and then the old group', () => {
+  const old = chat({ id: 'aaaa1', title: 'Family', members: [me, first] })
+  const fresh = chat({ id: 'bbbb2', title: 'Family', members: [me, first], anew: { chat: old.id } })
+  const titles = (...chats: Chat[]) => chats.map((one) => chatTitle(roomsOf(...chats), one))
+  const [byMember, byStranger] = [{ ...fresh, request: first }, { ...fresh, request: second }]
+  expect(titles(old, byMember)).toEqual(['Family', 'Family (new)'])
+  expect(titles(old, byStranger)).toEqual(['Family · aaaa', 'Family · bbbb'])
+  expect(titles({ ...old, successor: fresh.id }, fresh)).toEqual(['Family (old)', 'Family'])
+  expect([byMember, byStranger].map((one) => invitationAnew(roomsOf(old, one), old)?.id)).toEqual([fresh.id, undefined])
+})
+
+it('has the whole of a long title', () => {
+  const long = chat({ title: `${'Parents '.repeat(10)}$& co` })
+  expect(wholeTitle(roomsOf(long), long)).toBe(long.title)
 })

@@ -1,6 +1,6 @@
 /** What people and chats are called. Names are compared across all chats, so that somebody has the same label everywhere. */
 import type { Chat, Named } from '../api/types'
-import { harmlessName } from '../text/harmless'
+import { harmlessLine, harmlessName } from '../text/harmless'
 import { Namesakes } from '../text/namesakes'
 import { t } from '../words/words'
 import { accountOf, people } from './people'
@@ -52,12 +52,35 @@ function ownTitle(known: Namesakes, chat: Chat): string {
 /** Without its dots, the tag of a person counts as a part of the title. */
 const comparable = (title: string) => title.replaceAll('·', ' ')
 
-const allTitles = remembered((rooms) => Object.values(rooms).map(({ chat }) => [chat.id, comparable(ownTitle(everybody(rooms), chat))]))
+/** Whether a chat is an invitation to a new start of another, from one of its members. */
+function replaces({ request, anew }: Chat, old: Chat | undefined): boolean {
+  const isAboutOld = request !== undefined && old?.phase === 'live' && anew?.chat === old.id
+  return isAboutOld && old.members.some(({ account }) => account === request.account)
+}
+
+/** Returns the invitation to a new start of a group, if the user has not answered it. */
+export const invitationAnew = (rooms: Rooms, old: Chat) => Object.values(rooms).find(({ chat }) => replaces(chat, old))?.chat
+
+/** A group that has started anew has the title of its successor. The one that the user does not write in is marked. */
+function markedTitle(rooms: Rooms, chat: Chat): string {
+  const title = ownTitle(everybody(rooms), chat)
+  if (chat.successor !== undefined) return t('{title} (old)', { title })
+  return replaces(chat, rooms[chat.anew?.chat ?? '']?.chat) ? t('{title} (new)', { title }) : title
+}
+
+const allTitles = remembered((rooms) => Object.values(rooms).map(({ chat }) => [chat.id, comparable(markedTitle(rooms, chat))]))
 
 /** Returns the title to show for a chat. */
 export function chatTitle(rooms: Rooms, chat: Chat): string {
-  const title = ownTitle(everybody(rooms), chat)
+  const title = markedTitle(rooms, chat)
   return title + allTitles(rooms).tag(chat.id, comparable(title))
+}
+
+/** Like `chatTitle`, but a long title is not cut. */
+export function wholeTitle(rooms: Rooms, chat: Chat): string {
+  const whole = harmlessLine(chat.title)
+  const isNamed = chat.untitled !== true && whole !== ''
+  return isNamed ? chatTitle(rooms, chat).replace(harmlessName(chat.title), () => whole) : chatTitle(rooms, chat)
 }
 
 /** Returns the titles of the chats that the user shares with a person. */

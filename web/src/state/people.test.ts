@@ -31,3 +31,11 @@ it('lets only a higher role remove a member, as the node does', () => {
   const removable = (me: string) => members.filter((other) => canRemove(chat({ members }), `dev-${me}`, other)).map(({ name }) => name)
   expect(['ann', 'bo', 'di'].map(removable)).toEqual([['bo', 'cy', 'di'], ['di'], []])
 })
+
+it('offers to send a failed message again only to who may post', () => {
+  const open = chat()
+  const failed = message(open.me, 1, { state: 'failed' })
+  const members = open.members.map((one) => ({ ...one, role: 'member' as const }))
+  const barred = [{ ...open, members, settings: { ...open.settings, admins_post: true } }, { ...open, successor: 'c2' }]
+  expect([open, ...barred].map((one) => rightsFor(one, one.me, failed).resend)).toEqual([true, false, false])
+})

@@ -8,9 +8,11 @@ export interface Rights {
   react: boolean
   edit: boolean
   remove: boolean
+  /** Whether a message that has failed can be sent again. */
+  resend: boolean
 }
 
-const NONE: Rights = { reply: false, react: false, edit: false, remove: false }
+const NONE: Rights = { reply: false, react: false, edit: false, remove: false, resend: false }
 
 function memberOf(chat: Chat, device: string): Member | undefined {
   return chat.members.find((member) => member.device === device)
@@ -46,11 +48,12 @@ export function isReadable(message: Message): boolean {
 export const hasContent = (message: Message) => isReadable(message) && message.call === undefined
 
 export function rightsFor(chat: Chat, me: string, message: Message): Rights {
-  if (chat.phase !== 'live' || message.deleted === true || message.state === 'failed' || carriesImport(message)) return NONE
+  if (message.state === 'failed') return { ...NONE, resend: canPost(chat, me) }
+  if (chat.phase !== 'live' || message.deleted === true || carriesImport(message)) return NONE
   if (message.imported !== undefined) return { ...NONE, reply: canPost(chat, me) }
   const own = isOwn(chat, me, message)
   const readable = isReadable(message)
-  return { reply: readable && canPost(chat, me), react: readable && chat.successor === undefined, edit: own && readable && canPost(chat, me) && message.poll === undefined && message.call === undefined, remove: own || canManage(chat, me) }
+  return { ...NONE, reply: readable && canPost(chat, me), react: readable && chat.successor === undefined, edit: own && readable && canPost(chat, me) && message.poll === undefined && message.call === undefined, remove: own || canManage(chat, me) }
 }
 
 /** Whether the user can remove a member: that needs a higher role than the member has. */
