@@ -47,6 +47,7 @@ for (const [width, colorScheme] of [[390, 'dark'], [1100, 'light']] as const) {
     await expect(log.getByRole('article', { name: /perhaps a notice.*boiler off/u })).toBeVisible()
     const covered = log.getByRole('article', { name: /How it ends/u })
     await expect(covered.locator('.bubble img')).toHaveCount(0)
+    await covered.scrollIntoViewIfNeeded()
     await check(page, `imported-${width}`)
     await covered.getByRole('button', { name: 'Show spoiler' }).click()
     await expect(covered.locator('.bubble img').last()).toBeVisible()

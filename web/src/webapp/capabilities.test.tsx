@@ -127,6 +127,12 @@ it.each([[false, 'while you keep DeMes open'], [true, 'They are told who']])('pr
   expect(inviteSentences({ chat: withBob({ council }), invite, network: null, byMail: true, canConnect: true, asksStrangers: true }).join(' ')).toContain(words)
 })
 
+it('does not ask the inviter to stay in a chat with a server', () => {
+  const invite = { link: 'https://chat.example/#join=abc', expires_at: '2030-01-01T00:00:00Z' } as Invite
+  const served = withBob({ council: false, keeper: true, server: { in_use: true } })
+  expect(inviteSentences({ chat: served, invite, network: null, byMail: true, canConnect: true, asksStrangers: true }).join(' ')).not.toContain('keep DeMes open')
+})
+
 it('shows no link that nobody could use', async () => {
   const { session, container, draw: redraw } = show(IN_BROWSER, chat(), null)
   const failing = new Proxy({}, { get: () => () => Promise.reject(new Error('no relay')) })

@@ -71,3 +71,17 @@ func TestNoContentOfTelegramIsLost(t *testing.T) {
 		}
 	}
 }
+
+func TestATextMatchesWhatEarlierReleasesStoredOfIt(t *testing.T) {
+	for text, earlier := range map[string]string{
+		`"rm *tmp*\n- apples (3)"`: "rm *tmp*\n- apples (3)",
+		`["un", {"type": "italic", "text": "real"}, " ", {"type": "spoiler", "text": "a|b"}]`: "unreal ||a\u200b|\u200bb||",
+	} {
+		m, err := bundleOf(t, `{"messages": [{"date": "2024-01-13T09:00:00", "from": "Ann", "text": `+text+`}]}`).Message(1)
+		old := m
+		old.Text = earlier
+		if err != nil || fingerprintOf(m, 0) != fingerprintOf(old, 0) {
+			t.Errorf("%q does not match %q: %v", m.Text, earlier, err)
+		}
+	}
+}
