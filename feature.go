@@ -302,6 +302,46 @@ type NewImport struct {
 	DryRun  bool                 // only say what the file has
 	// Oversized is how many bytes of a tar archive are in files that can never fit. They need no room on the disk.
 	Oversized int64
+	// Resumable makes an interruption pause the import. Name is that of its file, which a PausedImport repeats.
+	Resumable bool
+	Name      string
+}
+
+// ImportStatus is what a device is doing with imports.
+type ImportStatus struct {
+	Running []ImportProgress `json:"running" doc:"The oldest first."`
+	Paused  *PausedImport    `json:"paused,omitempty" doc:"A device has at most one. The next resumable import replaces it."`
+}
+
+// ImportStage is a part of an import's work.
+type ImportStage string
+
+// The stages of an import, in their order.
+const (
+	ImportReading ImportStage = "reading"
+	ImportStoring ImportStage = "storing"
+	ImportSharing ImportStage = "sharing"
+)
+
+// ImportProgress is how far a stage of an import has come.
+type ImportProgress struct {
+	Chat  string      `json:"chat"`
+	Stage ImportStage `json:"stage" enum:"reading,storing,sharing"`
+	Done  int64       `json:"done" doc:"An estimate in bytes. A stage can end below the total, or go on after it."`
+	Total int64       `json:"total"`
+}
+
+// PausedImport is a resumable import that was interrupted. It has what is needed to repeat the call.
+type PausedImport struct {
+	Chat     string            `json:"chat"`
+	Name     string            `json:"name" doc:"Of the file."`
+	Size     int64             `json:"size" doc:"Of the file, in bytes."`
+	Dates    DateOrder         `json:"dates,omitempty" enum:"dmy,mdy,ymd"`
+	From     string            `json:"from,omitempty"`
+	Members  map[string]string `json:"members" doc:"Accounts, by name in the file."`
+	Share    bool              `json:"share"`
+	Stored   int64             `json:"stored" doc:"How many bytes a repeated call need not store again."`
+	Unshared []string          `json:"unshared,omitempty" doc:"If set, all is stored and the file is not needed: share these imports to finish."`
 }
 
 // ImportView is a chat from another messenger. Nothing in it is signed by the people whom it names.

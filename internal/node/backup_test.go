@@ -225,7 +225,7 @@ func storedSecrets(t *testing.T, p *nodetest.Person, chat demes.ChatID) map[stri
 	secrets := map[string][]byte{"the mailbox's secret": mailbox.Boxes[0].Secret}
 	for _, name := range []string{
 		"device", "device link", "enrolment key", "replace", "offers", "join/1", "return-keys/" + chat.String(),
-		"backups", "push", "wake", "redo", "prepared chats", "prepared joins",
+		"backups", "push", "wake", "redo", "prepared chats", "prepared joins", "import checkpoint",
 	} {
 		key := storekey.StoredProfile(name)
 		value, err := p.Store.Value(key)

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
+	"sync"
 	"syscall/js"
 )
 
@@ -47,23 +49,56 @@ func newRequest(ctx context.Context, call js.Value) (*http.Request, error) {
 	if size := int64(call.Get("size").Float()); size > 0 {
 		r.ContentLength = size
 		r.Header.Set("Content-Length", strconv.FormatInt(size, 10))
-		r.Body = io.NopCloser(bufio.NewReaderSize(bodyReader{call}, int(min(size, chunkSize))))
+		r.Body = body{io.NewSectionReader(&bodyFile{call: call, size: size}, 0, size)}
 	}
 	return r, nil
 }
 
-// bodyReader reads the body of a call's request.
-type bodyReader struct{ call js.Value }
+// body is the body of a call's request. It is an io.ReaderAt too, so an import needs no copy of the user's file.
+type body struct{ *io.SectionReader }
 
-func (b bodyReader) Read(p []byte) (int, error) {
-	chunk, err := await(b.call.Call("read", min(len(p), chunkSize)))
+func (body) Close() error { return nil }
+
+// bodyFile reads a body by ranges, and caches the chunk that was read last.
+type bodyFile struct {
+	call js.Value
+	size int64
+
+	mu    sync.Mutex
+	start int64 // of chunk
+	chunk []byte
+}
+
+// ReadAt implements io.ReaderAt, for ranges within the body.
+func (b *bodyFile) ReadAt(p []byte, at int64) (n int, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for n < len(p) {
+		from := at + int64(n)
+		if err := b.load(from - from%chunkSize); err != nil {
+			return n, err
+		}
+		n += copy(p[n:], b.chunk[from-b.start:])
+	}
+	return n, nil
+}
+
+// load makes the chunk at an offset the cached one.
+func (b *bodyFile) load(start int64) error {
+	if start == b.start && len(b.chunk) > 0 {
+		return nil
+	}
+	length := int(min(chunkSize, b.size-start))
+	bytes, err := await(b.call.Call("read", start, length))
 	if err != nil {
-		return 0, err
+		return err
 	}
-	if chunk.Length() == 0 {
-		return 0, io.EOF
+	if bytes.Length() != length { // the file has changed
+		return errCallBroken
 	}
-	return js.CopyBytesToGo(p, chunk), nil
+	b.start, b.chunk = start, slices.Grow(b.chunk[:0], length)[:length]
+	js.CopyBytesToGo(b.chunk, bytes)
+	return nil
 }
 
 // bodyWriter writes the body of a call's response. It blocks while the page is behind.

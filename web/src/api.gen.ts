@@ -1645,6 +1645,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/imports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The progress of the imports that run, and the one that is paused */
+        get: operations["get-import-status"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/imports/paused": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Delete what a paused import has stored */
+        delete: operations["discard-paused-import"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/joins": {
         parameters: {
             query?: never;
@@ -3647,6 +3681,24 @@ export interface components {
             /** @description Its file is to be covered until the reader asks for it. */
             spoiler?: boolean;
         };
+        ImportProgress: {
+            chat: string;
+            /**
+             * Format: int64
+             * @description An estimate in bytes. A stage can end below the total, or go on after it.
+             */
+            done: number;
+            /** @enum {string} */
+            stage: "reading" | "storing" | "sharing";
+            /** Format: int64 */
+            total: number;
+        };
+        ImportStatus: {
+            /** @description A device has at most one. The next resumable import replaces it. */
+            paused?: components["schemas"]["PausedImport"];
+            /** @description The oldest first. */
+            running: components["schemas"]["ImportProgress"][];
+        };
         ImportedFile: {
             name: string;
             /** Format: int64 */
@@ -4472,6 +4524,31 @@ export interface components {
             kind?: "invite" | "device" | "address";
             /** @description The device link says that it begins a move. */
             move?: boolean;
+        };
+        PausedImport: {
+            chat: string;
+            /** @enum {string} */
+            dates?: "dmy" | "mdy" | "ymd";
+            from?: string;
+            /** @description Accounts, by name in the file. */
+            members: {
+                [key: string]: string;
+            };
+            /** @description Of the file. */
+            name: string;
+            share: boolean;
+            /**
+             * Format: int64
+             * @description Of the file, in bytes.
+             */
+            size: number;
+            /**
+             * Format: int64
+             * @description How many bytes a repeated call need not store again.
+             */
+            stored: number;
+            /** @description If set, all is stored and the file is not needed: share these imports to finish. */
+            unshared?: string[];
         };
         Peer: {
             account?: string;
@@ -7691,6 +7768,8 @@ export interface operations {
                 share?: boolean;
                 /** @description Only say what the file has, and how its dates can be read. */
                 dry_run?: boolean;
+                /** @description If the call is cut off or the node stops, pause the import: see get-import-status. Repeating the call continues it. */
+                resumable?: boolean;
                 /** @description How many bytes of a tar archive are in files above 2 GB. They are never stored, so the node asks for no room for them. */
                 oversized?: number;
             };
@@ -9945,6 +10024,62 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["HomeServerOutput"];
                 };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-import-status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportStatus"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "discard-paused-import": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description No Content */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description Error */
             default: {

@@ -21,6 +21,14 @@ func registerImports(r *route.Registry) {
 	add.RequestBody = &huma.RequestBody{Required: true, Description: "WhatsApp's text, Telegram's result.json or a saved chat, alone or with its folder in a ZIP or tar archive. Up to 200 GB, of which 2 GB are imported: see over_limit.", Content: bytes}
 	add.BodyReadTimeout = -1 // a large file takes minutes
 	route.RegisterLong(r, add, importChat)
+	route.Register(r, route.Operation("get-import-status", http.MethodGet, "/imports", http.StatusOK, "The progress of the imports that run, and the one that is paused"),
+		func(_ context.Context, n *node.Node, _ *struct{}) (*route.Answer[demes.ImportStatus], error) {
+			return route.Answered(n.ImportStatus(), nil)
+		})
+	route.Register(r, route.Operation("discard-paused-import", http.MethodDelete, "/imports/paused", http.StatusNoContent, "Delete what a paused import has stored"),
+		func(ctx context.Context, n *node.Node, _ *struct{}) (*route.Empty, error) {
+			return route.Done(n.DiscardPausedImport(ctx))
+		})
 	route.Register(r, route.Operation("list-imports", http.MethodGet, "/chats/{chat}/imports", http.StatusOK, "The imports of a chat: this device's, and those that members have shared"),
 		func(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[importsOutput], error) {
 			all, err := n.ListImports(ctx, in.ChatID())
@@ -53,6 +61,7 @@ type importInput struct {
 	Share   bool     `query:"share" doc:"Also send it to the members."`
 	DryRun  bool     `query:"dry_run" doc:"Only say what the file has, and how its dates can be read."`
 
+	Resumable bool  `query:"resumable" doc:"If the call is cut off or the node stops, pause the import: see get-import-status. Repeating the call continues it."`
 	Oversized int64 `query:"oversized" minimum:"0" doc:"How many bytes of a tar archive are in files above 2 GB. They are never stored, so the node asks for no room for them."`
 
 	upload
@@ -66,6 +75,7 @@ func (in *importInput) Resolve(ctx huma.Context) []error {
 
 func importChat(ctx context.Context, n *node.Node, in *importInput) (*route.Answer[demes.ImportView], error) {
 	how := demes.NewImport{Dates: demes.DateOrder(in.Dates), From: in.From, Share: in.Share, DryRun: in.DryRun, Oversized: in.Oversized, Members: map[string]demes.AccountID{}}
+	how.Resumable, how.Name = in.Resumable, in.Name
 	for _, pair := range in.Members {
 		account, name, _ := strings.Cut(pair, "=")
 		id, err := demes.ParseAccountID(account)

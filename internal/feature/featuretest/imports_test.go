@@ -61,8 +61,11 @@ func (w *importWorld) must(err error) {
 }
 
 func (w *importWorld) try(p *nodetest.Person, file string, how demes.NewImport) (demes.ImportView, error) {
-	return p.Import(ctx, w.chat, how, int64(len(file)), strings.NewReader(file))
+	return p.Import(ctx, w.chat, how, int64(len(file)), stream(file))
 }
+
+// stream is a file as it arrives over HTTP, without random access.
+func stream(file string) io.Reader { return io.MultiReader(strings.NewReader(file)) }
 
 func (w *importWorld) imports(p *nodetest.Person, file string, how demes.NewImport) demes.ImportView {
 	w.t.Helper()
@@ -226,7 +229,7 @@ func TestABlockedPersonsImportIsDiscarded(t *testing.T) {
 func TestAnImportAsksForNoRoomForFilesThatItNeverStores(t *testing.T) {
 	const text, oversized = "13/01/2024, 09:00 - Mum: old\n", 199_000_000_000
 	inImportWorld(t, func(w *importWorld) {
-		_, err := w.ann.Import(ctx, w.chat, demes.NewImport{Oversized: oversized}, oversized+int64(len(text)), strings.NewReader(text))
+		_, err := w.ann.Import(ctx, w.chat, demes.NewImport{Oversized: oversized}, oversized+int64(len(text)), stream(text))
 		w.must(err)
 	})
 }

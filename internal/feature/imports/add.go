@@ -42,7 +42,7 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 	case len(slices.DeleteFunc(all, func(one item) bool { return one.own == nil })) >= MaxImports:
 		return v, errTooMany
 	default:
-		v, err = im.storeAddition(ctx, chat, add, how.Share)
+		v, err = im.storeAddition(ctx, chat, add, how)
 	}
 	if how.DryRun {
 		v.Whole = new(export.Extent())
@@ -54,13 +54,11 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 
 // sizeOf returns the size that an export would have as an import, or one byte more than travels by mail.
 func sizeOf(export *parse.Export) int64 {
-	from, to := io.Pipe()
-	var writer sync.WaitGroup
-	writer.Go(func() { to.CloseWithError(export.Write(to)) })
-	size, _ := io.CopyN(io.Discard, from, demes.MaxMailedInParts+1) // the import itself reports an error
-	_ = from.Close()
-	writer.Wait()
-	return size
+	counted, _ := pipeBundle(export, func(bundle io.Reader) (f file, err error) { // the import itself reports an error
+		f.Size, err = io.CopyN(io.Discard, bundle, demes.MaxMailedInParts+1)
+		return f, err
+	})
+	return counted.Size
 }
 
 // shareAll sends the members the imports that have the messages of an export, if share is true. It returns the last.
@@ -82,13 +80,29 @@ func (im *Imports) shareAll(ctx context.Context, chat demes.ChatID, imports []it
 	return last, nil
 }
 
-// storeAddition saves an export as an import, and shares it if share is true. After an error, that
-// import does not exist.
-func (im *Imports) storeAddition(ctx context.Context, chat demes.ChatID, add addition, share bool) (v demes.ImportView, err error) {
+// pipeBundle passes the bundle of an export to store, as a stream.
+func pipeBundle(export *parse.Export, store func(bundle io.Reader) (file, error)) (file, error) {
 	from, to := io.Pipe()
-	go func() { to.CloseWithError(add.Write(to)) }()
-	kept, err := im.local.add(from, parse.MaxSize)
+	var writer sync.WaitGroup
+	writer.Go(func() { to.CloseWithError(export.Write(to)) })
+	f, err := store(from)
 	_ = from.Close()
+	writer.Wait()
+	return f, err
+}
+
+// storeBundle stores an export as a temporary file.
+func (im *Imports) storeBundle(export *parse.Export, isResumable bool) (file, error) {
+	if isResumable {
+		return im.resumeBundle(export)
+	}
+	return pipeBundle(export, func(bundle io.Reader) (file, error) { return im.local.add(bundle, parse.MaxSize) })
+}
+
+// storeAddition saves an export as an import, and shares it if how.Share is set. After an error, that import does
+// not exist, unless its sharing is paused.
+func (im *Imports) storeAddition(ctx context.Context, chat demes.ChatID, add addition, how demes.NewImport) (v demes.ImportView, err error) {
+	kept, err := im.storeBundle(add.Export, how.Resumable)
 	if errors.Is(err, blob.ErrTooLarge) {
 		return v, errDoesNotFit
 	} else if err != nil {
@@ -99,8 +113,16 @@ func (im *Imports) storeAddition(ctx context.Context, chat demes.ChatID, add add
 		return v, err
 	}
 	stored, err := im.find(ctx, chat, kept.ID.String())
+	all := append(add.earlier, stored)
+	canPause := how.Resumable && how.Share
+	if err == nil && canPause {
+		err = im.awaitSharing(all, kept.ID)
+	}
 	if err == nil {
-		v, err = im.shareAll(ctx, chat, append(add.earlier, stored), share)
+		v, err = im.shareAll(ctx, chat, all, how.Share)
+		if canPause && isInterruption(ctx, err) {
+			return v, err
+		}
 	}
 	if err != nil {
 		return v, errors.Join(err, im.local.remove(chat, func(f file) bool { return f.ID == kept.ID }))

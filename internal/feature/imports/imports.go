@@ -25,9 +25,6 @@ const MaxImports = 20
 
 var errTooMany = demes.Problem(demes.CodeTooMany, "This chat has as many imports as it can have", "Delete one of them first.")
 
-var errNoRoom = demes.Problem(demes.CodeStorageFull, "There is not enough space for this export",
-	"While DeMes reads it, it needs as much free space as the export takes, and up to 2 GB more.")
-
 // Node is the part of a node that imports use.
 type Node interface {
 	Describe() demes.NodeView
@@ -64,10 +61,14 @@ type Imports struct {
 	indexer   *indexer
 	summaries summaries
 	layouts   layouts
+
+	meters      meters
+	checkpoints checkpoints
+	sums        parse.Sums // of the export that was read last; guarded by importing
 }
 
 // Open returns the manager for chat histories imported from other messengers. It deletes files left by an
-// interrupted import. If files is nil, importing is disabled.
+// interrupted import that cannot be resumed. If files is nil, importing is disabled.
 func Open(node Node, store Store, files *blob.Store, now func() demes.Now) (*Imports, error) {
 	im := &Imports{node: node, now: now, importing: make(chan struct{}, 1), store: store, indexer: newIndexer()}
 	if files == nil {
@@ -75,7 +76,15 @@ func Open(node Node, store Store, files *blob.Store, now func() demes.Now) (*Imp
 	}
 	var err error
 	im.local, err = openLocalStore(store, files)
-	return im, err
+	if err != nil {
+		return im, err
+	}
+	im.checkpoints.load(store)
+	im.loadSums()
+	if im.checkpoints.paused() == nil {
+		_ = im.local.blobs.RemoveDraft() // the next start retries
+	}
+	return im, nil
 }
 
 // CloseImports stops the indexing, and closes the file store that holds this device's imported chat histories.
@@ -88,37 +97,47 @@ func (im *Imports) CloseImports() error {
 }
 
 // Import reads a chat history exported from another messenger, and attaches it to the given chat. size is the
-// length of body, or -1 if unknown. If Import fails or ctx is cancelled, nothing is left behind.
+// length of body, or -1 if unknown. If Import fails or ctx is cancelled, nothing is left behind, except that an
+// interruption pauses a resumable import.
 func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewImport, size int64, body io.Reader) (v demes.ImportView, err error) {
 	if err := im.validate(ctx, chat, how, size); err != nil {
 		return v, err
 	}
-	filtered := parse.NewUpload(body)
-	upload, err := im.local.add(filtered, parse.MaxExport) // an archive has its directory at the end
-	if errors.Is(err, blob.ErrTooLarge) {
-		return v, parse.ErrTooLarge
-	} else if known := (*demes.Error)(nil); err != nil && !errors.As(err, &known) {
-		return v, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send the file again.", Cause: err}
-	} else if err != nil {
-		return v, err
-	}
-	defer im.local.removeUnregistered(upload)
-	select { // one at a time, to bound memory and so that the same file is not imported twice
-	case im.importing <- struct{}{}:
-		defer func() { <-im.importing }()
-	case <-ctx.Done():
-		return v, ctx.Err()
-	}
-	content, err := im.local.open(ctx, upload)
+	file, err := im.receive(ctx, how, size, body)
 	if err != nil {
 		return v, err
 	}
-	defer func() { _ = content.Close() }()
+	defer file.release()
+	release, err := im.acquire(ctx)
+	if err != nil {
+		return v, err
+	}
+	defer release()
+	if how.Resumable && !how.DryRun {
+		return im.importResumably(ctx, chat, how, file)
+	}
+	return im.importFile(ctx, chat, how, file)
+}
+
+// acquire waits until no import runs. They run one at a time, to bound memory and so that the same file is not
+// imported twice.
+func (im *Imports) acquire(ctx context.Context) (release func(), _ error) {
+	select {
+	case im.importing <- struct{}{}:
+		return func() { <-im.importing }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// importFile parses an export, and stores it.
+func (im *Imports) importFile(ctx context.Context, chat demes.ChatID, how demes.NewImport, file received) (v demes.ImportView, err error) {
+	progress := im.meters.start(chat, demes.ImportReading, file, file.size)
+	defer progress.stop()
 	reading := parse.Reading{Dates: how.Dates, From: how.From, Now: time.UnixMilli(im.now().Wall), Spool: im.local.spool(ctx)}
-	reading.Into = chat
+	reading.Into, reading.Sums = chat, im.sums
 	reading.Has = func(id demes.EventID) (bool, error) { return im.hasMessage(ctx, chat, id) }
-	whole, wholeSize := filtered.Restore(content, upload.Size)
-	export, err := parse.Read(whole, wholeSize, reading)
+	export, err := parse.Read(progress, file.size, reading)
 	switch {
 	case err != nil:
 		return v, err
@@ -127,8 +146,12 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 	case len(export.Summary.Chats) > 0:
 		return v, parse.Several(export.Summary.Chats)
 	}
+	im.keepSums(export.Sums(), how)
 	if err := export.Match(how.Members); err != nil {
 		return v, err
+	}
+	if !how.DryRun {
+		progress.enter(demes.ImportStoring)
 	}
 	return im.storeExport(ctx, chat, export, how)
 }
@@ -147,7 +170,6 @@ func (im *Imports) hasMessage(ctx context.Context, chat demes.ChatID, id demes.E
 // be within the limit, and authors may be mapped only to members.
 func (im *Imports) validate(ctx context.Context, chat demes.ChatID, how demes.NewImport, size int64) error {
 	view, err := im.node.Chat(ctx, chat)
-	stored := size - how.Oversized
 	switch {
 	case err != nil:
 		return err
@@ -155,8 +177,6 @@ func (im *Imports) validate(ctx context.Context, chat demes.ChatID, how demes.Ne
 		return demes.Problem(demes.CodeNotAllowed, "This node cannot import chats", "Use the node of a member, with a data folder.")
 	case size > parse.MaxExport:
 		return parse.ErrTooLarge
-	case !im.local.hasRoomFor(stored + min(stored, parse.MaxSize)): // the export, and the import that is made of it
-		return errNoRoom
 	}
 	for _, account := range how.Members {
 		if !slices.ContainsFunc(view.Members, func(m demes.MemberView) bool { return m.Account == account.String() && !m.Keeper }) {
@@ -169,6 +189,15 @@ func (im *Imports) validate(ctx context.Context, chat demes.ChatID, how demes.Ne
 // ShareImport sends the chat's members a history that the user imported from another messenger, unless it was
 // already sent. The members receive its photos without location data.
 func (im *Imports) ShareImport(ctx context.Context, chat demes.ChatID, id string) (demes.ImportView, error) {
+	v, err := im.sendImport(ctx, chat, id)
+	if err == nil {
+		_ = im.checkpoints.settle(id) // if it stays, resuming finds nothing to do
+	}
+	return v, err
+}
+
+// sendImport sends an import as a message with a file, unless one has it.
+func (im *Imports) sendImport(ctx context.Context, chat demes.ChatID, id string) (demes.ImportView, error) {
 	all, err := im.list(ctx, chat)
 	one, err := findByID(all, id, err)
 	if err != nil || one.Message != "" {
@@ -185,11 +214,13 @@ func (im *Imports) ShareImport(ctx context.Context, chat demes.ChatID, id string
 		return one.ImportView, err
 	}
 	defer func() { _ = content.Close() }()
+	progress := im.meters.start(chat, demes.ImportSharing, content, one.own.Size)
+	defer progress.stop()
 	messenger := map[string]string{"whatsapp": "WhatsApp", "telegram": "Telegram", "demes": "DeMes"}[one.Source]
 	sent, err := im.node.SendFile(ctx, chat, demes.NewFile{
 		Name: "Imported from " + messenger + ".zip", Type: demes.ImportType,
 		Caption: fmt.Sprintf("I have imported a chat from %s. Recent versions of DeMes show it above the first message.", messenger),
-	}, one.own.Size, io.NewSectionReader(content, 0, one.own.Size), shareKey(*one.own))
+	}, one.own.Size, io.NewSectionReader(progress, 0, one.own.Size), shareKey(*one.own))
 	if err != nil {
 		return one.ImportView, err
 	}
@@ -273,6 +304,7 @@ func (im *Imports) DeleteImport(ctx context.Context, chat demes.ChatID, id strin
 	one, err := im.find(ctx, chat, id)
 	if err == nil {
 		_ = im.addTombstone(ctx, chat, one) // a damaged import or a full disk must not prevent the deletion
+		_ = im.checkpoints.settle(id)
 	}
 	if message, none := demes.ParseEventID(one.Message); err == nil && none == nil {
 		if localOnly {
@@ -303,6 +335,11 @@ func (im *Imports) ClearImports(chat demes.ChatID) error {
 	}
 	if err := im.local.remove(chat, func(file) bool { return true }); err != nil {
 		return err
+	}
+	if paused := im.checkpoints.paused(); paused != nil && paused.Chat == chat.String() {
+		if err := im.clearCheckpoint(); err != nil {
+			return err
+		}
 	}
 	return errors.Join(im.deleteTombstones(chat), im.deleteIndexes(chat, func(string) bool { return true }))
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/chunks"
@@ -22,7 +23,7 @@ func (s *Store) Add(plain io.Reader, key chunks.Key, limit int64) (id demes.Hash
 	if err != nil {
 		return id, 0, problem("add a file", err)
 	}
-	list, size, err := seal(disk, plain, chunks.NewBox(key), limit)
+	list, size, err := seal(disk, bufio.NewReader(plain), Draft{Key: key}, limit, func([]byte, chunks.List) error { return nil })
 	if err == nil {
 		err = finish(disk, list)
 	}
@@ -30,28 +31,34 @@ func (s *Store) Add(plain io.Reader, key chunks.Key, limit int64) (id demes.Hash
 		return id, 0, errors.Join(err, s.root.Remove(name))
 	}
 	id = list.ID(size)
+	return id, size, s.publish(name, id)
+}
+
+// publish gives a finished file its id as its name. After an error, the file is deleted.
+func (s *Store) publish(name string, id demes.Hash) error {
 	if err := s.root.Rename(name, nameOf(id, true)); err != nil {
-		return id, 0, problem("add a file", errors.Join(err, s.root.Remove(name)))
+		return problem("add a file", errors.Join(err, s.root.Remove(name)))
 	}
 	if err := s.root.syncNames(); err != nil { // a message that survives a power cut must not lose its only copy
-		return id, 0, problem("add a file", errors.Join(err, s.root.Remove(nameOf(id, true))))
+		return problem("add a file", errors.Join(err, s.root.Remove(nameOf(id, true))))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all[id] = true
-	return id, size, nil
+	return nil
 }
 
-// seal writes the encrypted chunks of a file.
-func seal(out io.Writer, plain io.Reader, box chunks.Box, limit int64) (list chunks.List, size int64, err error) {
-	in := bufio.NewReader(plain)
+// seal writes the encrypted chunks that follow a draft. It calls onChunk after each but the last.
+func seal(out io.Writer, in *bufio.Reader, draft Draft, limit int64, onChunk func(plain []byte, list chunks.List) error) (list chunks.List, size int64, err error) {
+	list, size = slices.Clone(draft.List), draft.Size()
+	box := chunks.NewBox(draft.Key)
 	chunk, sealed := make([]byte, chunks.Size), make([]byte, 0, chunks.SealedSize)
-	for last := false; !last; {
+	for {
 		n, err := fill(in, chunk)
 		if err == nil {
 			_, err = in.Peek(1) // a full chunk may be the last one
 		}
-		last = err == io.EOF
+		last := err == io.EOF
 		if err != nil && !last {
 			return nil, 0, fmt.Errorf("read the file: %w", err)
 		}
@@ -64,8 +71,13 @@ func seal(out io.Writer, plain io.Reader, box chunks.Box, limit int64) (list chu
 		if _, err := out.Write(sealed); err != nil {
 			return nil, 0, problem("store a file", err)
 		}
+		if last {
+			return list, size, nil
+		}
+		if err := onChunk(chunk, list); err != nil {
+			return nil, 0, err
+		}
 	}
-	return list, size, nil
 }
 
 // fill reads until the buffer is full. Unlike io.ReadFull, it returns io.EOF only at the end of

@@ -50,6 +50,23 @@ func (s *Sub) Add(plain io.Reader, key chunks.Key, limit int64) (id demes.Hash, 
 	return store.Add(plain, key, limit)
 }
 
+// Resume is Store.Resume, and creates the subfolder if needed.
+func (s *Sub) Resume(plain io.Reader, draft Draft, limit int64, checkpoint func(Draft) error) (id demes.Hash, size int64, err error) {
+	store, err := s.made()
+	if err != nil {
+		return id, 0, err
+	}
+	return store.Resume(plain, draft, limit, checkpoint)
+}
+
+// RemoveDraft deletes the file of an interrupted Resume. It is no error if there is none.
+func (s *Sub) RemoveDraft() error {
+	if store := s.existing(); store != nil {
+		return store.RemoveDraft()
+	}
+	return nil
+}
+
 // Open opens a file of the subfolder. The error is fs.ErrNotExist if it is not stored.
 func (s *Sub) Open(id demes.Hash) (*File, error) {
 	store, err := s.made()

@@ -56,6 +56,10 @@ func (o *FileOps) SendFile(ctx context.Context, id demes.ChatID, file demes.NewF
 	if err != nil {
 		return demes.MessageView{}, err
 	}
+	if file.Type == demes.ImportType && ctx.Err() != nil { // examining its photos takes long, and the user can cancel
+		o.removeIfUnused(stored)
+		return demes.MessageView{}, ctx.Err()
+	}
 	ctx = context.WithoutCancel(ctx) // send the file even if the caller disconnects now
 	sent, err := o.cfg.Chats.Send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
 		return sendStored(c, now, []storedFile{stored}, file.Caption, file.ReplyTo, key)

@@ -5,7 +5,7 @@ import { FolderChoice, NameDialog } from '../folders/FolderChoice'
 import { ImportDialog } from '../imports/useDrop'
 import { BlockDialog } from '../members/BlockDialog'
 import { LeaveDialog } from '../members/LeaveDialog'
-import { useCan, useSession, useStore, usePersonName } from '../state/context'
+import { useSession, useStore, usePersonName } from '../state/context'
 import { accountOf, people } from '../state/people'
 import { looksUnread } from '../state/state'
 import { IconButton } from '../ui/Button'
@@ -53,7 +53,6 @@ export function useChatMenu({ chat, onSearch, onInvite, onDetails, onDate }: Cha
   const [naming, setNaming] = useState(false)
   const [importing, setImporting] = useState(false)
   const [startingAnew, setStartingAnew] = useState(false)
-  const canImport = useCan('imports')
   const others = people(chat, chat.me).filter((person) => person.account !== accountOf(chat, chat.me))
   const other = others.length === 1 ? others[0]?.primary : undefined
   const { desk } = chat
@@ -81,7 +80,7 @@ export function useChatMenu({ chat, onSearch, onInvite, onDetails, onDate }: Cha
       <MenuLine />
       <MenuGroup icon="menu" label={t('Manage chat')}>
         {chat.phase !== 'lobby' && <MenuItem icon="down" onClick={() => setSaving(true)}>{t('Save as a file')}</MenuItem>}
-        {chat.phase === 'live' && canImport && <MenuItem icon="import" onClick={() => setImporting(true)}>{t('Import a chat')}</MenuItem>}
+        {chat.phase === 'live' && <MenuItem icon="import" onClick={() => setImporting(true)}>{t('Import a chat')}</MenuItem>}
         {canStartAnew(chat) && <MenuItem icon="people" onClick={() => setStartingAnew(true)}>{t('Start this group anew')}</MenuItem>}
         {chat.phase !== 'lobby' && <MenuItem icon="trash" danger onClick={() => setClearing(true)}>{t('Clear history')}</MenuItem>}
         {chat.phase !== 'left' && chat.phase !== 'removed' && chat.notes !== true && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}

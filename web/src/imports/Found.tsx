@@ -1,4 +1,4 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import type { DateOrder, Import, NewImport } from '../api/imports'
 import type { Chat } from '../api/types'
 import { LeftOut } from '../files/LeftOut'
@@ -9,6 +9,7 @@ import { harmlessName } from '../text/harmless'
 import { formatNumber } from '../text/time'
 import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
+import { Form, Submit } from '../ui/Form'
 import { t } from '../words/words'
 import { messengerOf, period, wholeOf } from './describe'
 import { OverLimit, Unused } from './FilesLeftOut'
@@ -99,19 +100,15 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
   const lacksDates = found.dates !== undefined && dates === undefined
   const addsNothing = found.existing === true && !share
   const missing = found.missing - (found.over_limit?.count ?? 0)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    onImport({ dates, members, share })
-  }
   return (
-    <form className="stack" onSubmit={submit}>
+    <Form className="stack" isIncomplete={lacksDates} obstacle={addsNothing ? t('All of this is imported already.') : undefined} onSubmit={() => onImport({ dates, members, share })}>
       <ul className="import-counts">
         <li><strong>{t(isAddition ? '{n} new messages from {messenger}' : '{n} messages from {messenger}', { n: found.messages, messenger: messengerOf(found) })}</strong></li>
         {found.files > 0 && <li>{t('{n} pictures, voice messages or other files', { n: found.files })}</li>}
         {missing > 0 && <li>{t('{n} files are missing in the export.', { n: missing })}</li>}
         {found.dates === undefined && <li>{period(found)}</li>}
       </ul>
-      {found.existing === true && <p><strong>{t('All of this is imported already.')}</strong></p>}
+      {found.existing === true && share && <p><strong>{t('All of this is imported already.')}</strong></p>}
       <OverLimit found={found} />
       <Unused found={found} />
       {found.overlaps === true && <p><strong>{t('Another import has the same days, so messages may show twice.')}</strong></p>}
@@ -146,8 +143,8 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
       </div>
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('Cancel')}</Button>
-        <Button look="primary" type="submit" disabled={lacksDates || addsNothing}>{t('Import')}</Button>
+        <Submit>{t('Import')}</Submit>
       </div>
-    </form>
+    </Form>
   )
 }

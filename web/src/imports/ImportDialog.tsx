@@ -1,57 +1,27 @@
 /** Imports the export of another messenger. The node reads the file twice: to say what it has, and to keep it. */
 import { useEffect, useRef, useState } from 'react'
-import type { Import, NewImport } from '../api/imports'
-import { problemOf } from '../api/request'
-import type { Chat, Problem } from '../api/types'
+import type { Import, NewImport, PausedImport } from '../api/imports'
+import type { Chat } from '../api/types'
 import { sizeText } from '../files/size'
-import { useSession } from '../state/context'
-import { setAskBeforeLeaving } from '../ui/leaving'
+import { useSession, useStore } from '../state/context'
+import { chatTitle } from '../state/directory'
 import { harmlessFileName, harmlessName } from '../text/harmless'
 import { formatNumber } from '../text/time'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Fold } from '../ui/Fold'
+import { Form, Submit } from '../ui/Form'
 import { Icon } from '../ui/Icon'
 import { ProblemText } from '../ui/ProblemText'
-import { withStop } from '../words/fromNode'
 import { t } from '../words/words'
 import { placeWarning } from './describe'
 import { droppedExport, packChosen } from './folder'
 import { Found } from './Found'
-import { importsChanged } from './useImports'
+import { pausedImport, refreshPaused } from './paused'
+import { Progress } from './Progress'
+import { useImporting } from './useImporting'
 
-/** The node rejects a larger export. */
-const LARGEST_EXPORT = 200e9
-
-/** Sends an export to the node. That ends with `stop`, or with the dialog. */
-function useSending(chat: string) {
-  const session = useSession()
-  /** From 0 to 1; null while nothing is sent. */
-  const [progress, setProgress] = useState<number | null>(null)
-  const [problem, setProblem] = useState<Problem | null>(null)
-  const sending = useRef<AbortController>(null)
-  useEffect(() => () => sending.current?.abort(), [])
-  const send = async (file: File, how: NewImport): Promise<Import | null> => {
-    // The node would refuse it, but a browser that is still sending reports only a broken connection.
-    const tooLarge = file.size > LARGEST_EXPORT
-    setProblem(tooLarge ? { code: 'bad-input', title: t('This export is too large'), detail: withStop(t('Export the chat without media')) } : null)
-    if (tooLarge) return null
-    const { signal } = (sending.current = new AbortController())
-    setProgress(0)
-    setAskBeforeLeaving('import', true)
-    const answer = await session.api.imports.add(chat, file, how, setProgress, signal).catch((error: unknown) => {
-      if (!signal.aborted) setProblem(problemOf(error))
-      return null
-    })
-    setAskBeforeLeaving('import', false)
-    setProgress(null)
-    if (how.dryRun !== true) importsChanged() // it may have been done when the user cancelled
-    return answer
-  }
-  return { progress, problem, send, stop: () => sending.current?.abort() }
-}
-
-function Choose({ onChoose }: { onChoose: (file: File) => void }) {
+function Choose({ intro, onChoose }: { intro: string; onChoose: (file: File) => void }) {
   const session = useSession()
   const input = useRef<HTMLInputElement>(null)
   const folderInput = useRef<HTMLInputElement>(null)
@@ -76,13 +46,14 @@ function Choose({ onChoose }: { onChoose: (file: File) => void }) {
   })
   return (
     <>
-      <p>{t('Bring in the messages of a chat from WhatsApp or Telegram, or of one that DeMes has saved.')}</p>
+      <p>{intro}</p>
       <input ref={input} type="file" hidden onChange={({ target }) => { if (target.files?.[0] !== undefined) onChoose(target.files[0]); target.value = '' }} />
       <Button look="primary" icon="file" onClick={() => input.current?.click()}>{t('Choose the export')}</Button>
       <input ref={folderInput} type="file" hidden onChange={({ target }) => takeFolder(target)} />
       <Button onClick={() => folderInput.current?.click()}>{t('Choose a folder')}</Button>
       <Fold title={t('How to export a chat')}>
         <p className="hint">{t('In WhatsApp, choose “Export chat”, with or without media. In Telegram Desktop, choose “Export chat history”, as JSON. For its media, choose the whole folder.')}</p>
+        <p className="hint">{t('On a phone, save the export to your files. Then choose it here.')}</p>
       </Fold>
     </>
   )
@@ -92,16 +63,46 @@ function Choose({ onChoose }: { onChoose: (file: File) => void }) {
 function ChooseChat({ chats, onChoose }: { chats: NonNullable<Import['chats']>; onChoose: (title: string) => void }) {
   const [chosen, setChosen] = useState(chats[0]?.title ?? '')
   return (
-    <form className="stack" onSubmit={(event) => { event.preventDefault(); onChoose(chosen) }}>
+    <Form className="stack" onSubmit={() => onChoose(chosen)}>
       <label className="import-part">
         {t('Which chat do you want to import?')}
         <select className="input" value={chosen} onChange={(event) => setChosen(event.target.value)}>
           {chats.map(({ title, messages }) => <option key={title} value={title}>{harmlessName(title)} ({formatNumber(messages)})</option>)}
         </select>
       </label>
-      <div className="dialog-actions"><Button look="primary" type="submit">{t('Next')}</Button></div>
-    </form>
+      <div className="dialog-actions"><Submit>{t('Next')}</Submit></div>
+    </Form>
   )
+}
+
+interface PausedProps {
+  chat: Chat
+  paused: PausedImport
+  onChoose: (file: File) => void
+  onShare: (ids: string[]) => void
+  onDiscard: () => void
+}
+
+/** Offers to go on with an import that was interrupted. No browser keeps a chosen file for the next visit. */
+function Paused({ chat, paused: { name, size, unshared }, onChoose, onShare, onDiscard }: PausedProps) {
+  const title = useStore((state) => chatTitle(state.rooms, chat))
+  return (
+    <>
+      <p><strong>{t('The import into “{chat}” is paused.', { chat: title })}</strong></p>
+      <FileLine name={name} size={size} />
+      {unshared === undefined ? <Choose intro={t('Choose the same export again, and the import goes on.')} onChoose={onChoose} /> : (
+        <>
+          <p>{t('All messages are on this device. The members don’t have them yet.')}</p>
+          <Button look="primary" onClick={() => onShare(unshared)}>{t('Continue')}</Button>
+        </>
+      )}
+      <Button look="quiet" onClick={onDiscard}>{t('Cancel the import')}</Button>
+    </>
+  )
+}
+
+function FileLine({ name, size }: { name: string; size: number }) {
+  return <p className="file"><Icon name="file" /> <bdi>{harmlessFileName(name)}</bdi> <span className="file-size">{sizeText(size)}</span></p>
 }
 
 interface ImportProps {
@@ -116,44 +117,58 @@ function Steps({ chat, dropped, onClose }: ImportProps) {
   const [file, setFile] = useState(dropped?.file)
   const [found, setFound] = useState<Import | null>(null)
   const [from, setFrom] = useState<string>()
-  const { progress, problem, send, stop } = useSending(chat.id)
-  const busy = progress !== null
+  const { stage, uploaded, problem, send, share, discard, cancel } = useImporting(chat.id)
+  const busy = stage !== null
+  const anyPaused = pausedImport.useValue()
+  const paused = anyPaused?.chat === chat.id && dropped === undefined ? anyPaused : undefined
+  useEffect(() => void refreshPaused(session), [session])
   const look = async (chosen: File, title?: string) => {
     setFile(chosen)
     setFrom(title)
     setFound(await send(chosen, { dryRun: true, from: title }) ?? found)
   }
-  const keep = async (how: NewImport) => {
-    const done = file === undefined ? null : await send(file, { ...how, from })
+  const finish = (done: Import | null) => {
     if (done === null) return
     session.toast(done.existing === true ? t('This chat was imported already') : t('{n} imported messages', { n: done.messages }), t('They are above the first message.'))
     const warning = placeWarning(done)
     if (warning !== null) session.report(warning)
     onClose()
   }
+  const keep = (chosen: File, how: NewImport) => void send(chosen, how).then(finish)
+  /** Another file needs the user's choices anew. */
+  const resume = ({ name, size, dates, from: title, members, share: isShared }: PausedImport, chosen: File) => {
+    if (chosen.name !== name || chosen.size !== size) return void look(chosen)
+    setFile(chosen)
+    keep(chosen, { dates, from: title, members: new Map(Object.entries(members)), share: isShared })
+  }
+  const isAtStart = found === null && !busy
+  const showsPaused = isAtStart && paused !== undefined
   // Each step takes away the button that had the focus.
   const steps = useRef<HTMLDivElement>(null)
   useEffect(() => steps.current?.focus(), [busy])
-  const doing = found === null || found.chats !== undefined ? t('Reading the export…') : t('Importing…')
   return (
     <div ref={steps} className="stack import-steps" tabIndex={-1}>
-      {file !== undefined && <p className="file"><Icon name="file" /> <bdi>{harmlessFileName(file.name)}</bdi> <span className="file-size">{sizeText(file.size)}</span></p>}
+      {file !== undefined && !showsPaused && <FileLine name={file.name} size={file.size} />}
       <ProblemText problem={problem} />
       {busy && (
         <>
-          <p role="status">{doing}</p>
-          <progress value={progress < 1 ? progress : undefined} aria-label={doing} />
-          <Button onClick={stop}>{t('Cancel')}</Button>
+          <Progress chat={chat.id} first={stage} uploaded={uploaded} />
+          <Button onClick={cancel}>{t('Cancel')}</Button>
         </>
       )}
       {found !== null && file !== undefined && (
         <div hidden={busy}>
           {found.chats === undefined
-            ? <Found chat={chat} found={found} onImport={(how) => void keep(how)} onCancel={onClose} />
+            ? <Found chat={chat} found={found} onImport={(how) => keep(file, { ...how, from })} onCancel={onClose} />
             : <ChooseChat chats={found.chats} onChoose={(title) => void look(file, title)} />}
         </div>
       )}
-      {found === null && !busy && (dropped === undefined ? <Choose onChoose={(chosen) => void look(chosen)} /> : (
+      {showsPaused && (
+        <Paused chat={chat} paused={paused} onChoose={(chosen) => resume(paused, chosen)} onShare={(ids) => void share(ids).then(finish)} onDiscard={discard} />
+      )}
+      {isAtStart && paused === undefined && (dropped === undefined ? (
+        <Choose intro={t('Bring in the messages of a chat from WhatsApp or Telegram, or of one that DeMes has saved.')} onChoose={(chosen) => void look(chosen)} />
+      ) : (
         <>
           <p>{t('This looks like a chat from another messenger.')}</p>
           <div className="dialog-actions">

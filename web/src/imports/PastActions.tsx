@@ -8,6 +8,7 @@ import { Button } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
 import { extent, placeWarning } from './describe'
+import { Progress } from './Progress'
 import { ThisIsMe } from './ThisIsMe'
 import { LaterGuests } from './LaterGuests'
 import { TimerWarning } from './TimerWarning'
@@ -18,13 +19,15 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
   const session = useSession()
   const [asking, setAsking] = useState<'share' | 'delete' | null>(null)
   const [wantsAll, setWantsAll] = useState(false)
+  const [isSharing, setSharing] = useState(false)
   const isShared = past.message !== undefined
   const mayAll = isShared && chat.phase === 'live' && (past.mine === true || canManage(chat, chat.me))
   const forAll = mayAll && wantsAll
   const close = () => setAsking(null)
   const attempt = (work: Promise<unknown>) => session.attempt(work.finally(importsChanged))
   const share = async () => {
-    const warning = placeWarning(await session.api.imports.share(chat.id, past.id))
+    setSharing(true)
+    const warning = placeWarning(await session.api.imports.share(chat.id, past.id).finally(() => setSharing(false)))
     if (warning !== null) session.report(warning)
   }
   return (
@@ -40,6 +43,7 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
         <LaterGuests chat={chat} />
         <TimerWarning chat={chat} past={past} />
         <LeftOut chat={chat.id} size={past.size ?? 0} />
+        {isSharing && <Progress chat={chat.id} first="sharing" />}
       </ConfirmDialog>
       <ConfirmDialog
         open={asking === 'delete'} title={t('Delete the imported chat?')} action={forAll ? t('Delete for everyone') : t('Delete for me')} icon="trash"

@@ -1,10 +1,11 @@
 import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
-import type { Import, NewImport } from '../api/imports'
+import type { Import, NewImport, PausedImport } from '../api/imports'
 import { withApi } from '../testing/withApi'
 import { chat } from '../testing/samples'
 import { ImportDialog } from './ImportDialog'
 import { looksLikeExport } from './kinds'
+import { announcePause, PausedImportDialog } from './paused'
 
 afterEach(cleanup)
 
@@ -32,8 +33,10 @@ it.each([
   expect(await looksLikeExport(new File([content], name))).toBe(does)
 })
 
+const routes = { status: async () => ({ running: [] }), discardPaused: vi.fn(async () => undefined) }
+
 function drop(add: (how: NewImport, signal: AbortSignal) => Promise<Import>, into = chat()) {
-  const imports = { add: (_chat: string, _file: File, how: NewImport, _progress: unknown, signal: AbortSignal) => add(how, signal) }
+  const imports = { ...routes, add: (_chat: string, _file: File, how: NewImport, _progress: unknown, signal: AbortSignal) => add(how, signal) }
   withApi({ imports }, <ImportDialog chat={into} dropped={{ file: new File(['x'], '_chat.txt'), onSend: vi.fn() }} open onClose={vi.fn()} />)
   press('Import a chat')
 }
@@ -41,7 +44,8 @@ function drop(add: (how: NewImport, signal: AbortSignal) => Promise<Import>, int
 it('imports ambiguous dates only in the order that the user has chosen', async () => {
   const add = vi.fn((_how: NewImport) => Promise.resolve<Import>({ ...past, dates: [{ order: 'dmy', first: AT, last: AT }, { order: 'mdy', first: AT, last: AT }] }))
   drop(add)
-  expect((await screen.findByText<HTMLButtonElement>('Import')).disabled).toBe(true)
+  fireEvent.click(await screen.findByText('Import'))
+  screen.getByText('Fill in the form first.')
   fireEvent.click(screen.getByLabelText(/Month, day, year/u))
   fireEvent.click(screen.getByRole('button', { name: 'Who is who' }))
   fireEvent.change(screen.getByLabelText(/^Mum/u), { target: { value: 'acc-carol' } })
@@ -78,4 +82,40 @@ it('names the files that no message names', async () => {
   drop(async () => ({ ...past, unused: { count: 1, size: 2000, files: [{ name: 'lake.jpg', size: 2000, type: '' }] } }))
   fireEvent.click(await screen.findByRole('button', { name: /belong to no message: 1/u }))
   expect(screen.getByText('lake.jpg')).toBeDefined()
+})
+
+it('leaves nothing of an import that is cancelled, and only pauses one whose dialog closes', async () => {
+  const add = (how: NewImport, signal: AbortSignal) =>
+    (how.dryRun === true ? Promise.resolve(past) : new Promise<Import>((_, fail) => signal.addEventListener('abort', () => fail(new Error('aborted')))))
+  routes.discardPaused.mockClear()
+  drop(add)
+  fireEvent.click(await screen.findByText('Import'))
+  cleanup()
+  drop(add)
+  fireEvent.click(await screen.findByText('Import'))
+  expect(routes.discardPaused).not.toHaveBeenCalled()
+  fireEvent.click(screen.getByRole('button', { name: 'Cancel' }))
+  await waitFor(() => expect(routes.discardPaused).toHaveBeenCalledOnce())
+})
+
+it.each([
+  ['the same file, with the earlier choices', 'x', { dates: 'mdy', members: new Map([['Mum', 'acc-carol']]), share: true }],
+  ['another file only after a look at it', 'xy', { dryRun: true }],
+])('resumes with %s', async (_, content, how) => {
+  const paused: PausedImport = { chat: chat().id, name: '_chat.txt', size: 1, dates: 'mdy', members: { Mum: 'acc-carol' }, share: true, stored: 0 }
+  const add = vi.fn(async (_chat: string, _file: File, _how: NewImport) => past)
+  withApi({ imports: { add, status: async () => ({ running: [], paused }) } }, <PausedImportDialog />)
+  await screen.findByText(/is paused\.$/u)
+  fireEvent.change(document.querySelector('input[type=file]') ?? document, { target: { files: [new File([content], '_chat.txt')] } })
+  expect(add.mock.calls.map((call) => call[2])).toEqual([how])
+})
+
+it('announces a pause once the node has stopped the import', async () => {
+  const { id } = chat()
+  const status = vi.fn().mockResolvedValueOnce({ running: [{ chat: id }] }).mockResolvedValue({ running: [], paused: { chat: id } })
+  const { session } = withApi({ imports: { status } }, <></>)
+  const toast = vi.spyOn(session, 'toast')
+  await announcePause(session, id)
+  expect(toast).not.toHaveBeenCalled()
+  await waitFor(() => expect(toast).toHaveBeenCalledWith(expect.stringMatching(/is paused\.$/u)))
 })

@@ -1,7 +1,6 @@
 import { useCallback, useState } from 'react'
 import type { Chat } from '../api/types'
 import { attach } from '../files/uploads'
-import { useCan } from '../state/context'
 import { laterDialog } from '../ui/later'
 import { useLastValue } from '../ui/useLastValue'
 import { looksLikeExport, mayBeExport } from './kinds'
@@ -13,13 +12,11 @@ export function useDrop(chat: Chat) {
   const { id } = chat
   const [offered, setOffered] = useState<{ file: File; key: string } | null>(null)
   const last = useLastValue(offered)
-  const canImport = useCan('imports')
   const drop = useCallback((files: File[]) => {
     const [file] = files
-    if (!canImport) return attach(id, files)
     if (file === undefined || files.length > 1 || !mayBeExport(file)) return attach(id, files)
     void looksLikeExport(file).catch(() => false).then((does) => (does ? setOffered({ file, key: crypto.randomUUID() }) : attach(id, files)))
-  }, [id, canImport])
+  }, [id])
   const dialog = last !== null && (
     <ImportDialog key={last.key} chat={chat} dropped={{ file: last.file, onSend: () => attach(id, [last.file]) }} open={offered !== null} onClose={() => setOffered(null)} />
   )

@@ -3,6 +3,7 @@ import { CallsAnywhere } from '../calls/CallsAnywhere'
 import { useWhoCalls } from '../calls/useCalls'
 import { ChatScreen } from '../chat/ChatScreen'
 import { useDesktop } from '../desktop/useDesktop'
+import { PausedImportDialog } from '../imports/paused'
 import { usePush } from '../installed/usePush'
 import { MailOffWarning } from '../mailbox/MailOffWarning'
 import { waitingFiles } from '../save/shareSheet'
@@ -137,6 +138,7 @@ function MainView() {
       )}
       <Once when={runsApp}><AppWindow /></Once>
       <Once when={share !== null}><ShareDialog /></Once>
+      <PausedImportDialog />
       <ShortcutSheet open={dialog === 'shortcuts'} onClose={close} />
       <NewChatDialog open={dialog === 'new'} onClose={close} />
     </>

@@ -42,6 +42,10 @@ func (e *Export) chooseFiles(how Reading) error {
 			over.Size += f.size
 			continue
 		}
+		f.sum = how.Sums[f.declaredSum()]
+		if f.sum != 0 {
+			continue
+		}
 		var err error
 		f.sum, err = f.computeSum(how.Spool)
 		if err != nil {
@@ -55,6 +59,29 @@ func (e *Export) chooseFiles(how Reading) error {
 		e.Summary.OverLimit = &over
 	}
 	return explain(e.count())
+}
+
+// Sums has the sums of the files in a ZIP archive, by what its directory declares of them. With those of an earlier
+// Read, no file is unpacked before Write, which checks the declared sums.
+type Sums map[merge.FileSum]merge.FileSum
+
+// Sums returns the sums that Read has found.
+func (e *Export) Sums() Sums {
+	sums := Sums{}
+	for f := range e.used {
+		if declared := f.declaredSum(); declared != 0 {
+			sums[declared] = f.sum
+		}
+	}
+	return sums
+}
+
+// declaredSum returns the sum of a file with its metadata, or 0 if its archive has none.
+func (m *member) declaredSum() merge.FileSum {
+	if m.zipped == nil || m.zipped.CRC32 == 0 {
+		return 0
+	}
+	return packSum(m.zipped.CRC32, uint64(m.size))
 }
 
 func (m *member) shownName() string {

@@ -102,6 +102,7 @@ type Reading struct {
 	From  string          // the title of one chat, if the file has several
 	Now   time.Time       // times without a zone are in this one's
 	Spool Spool
+	Sums  Sums // of an earlier Read; may be nil
 	// Into is the chat that gets the import, and Has reports whether this device has one of its messages. If Has is
 	// nil, a saved chat is read in full.
 	Into demes.ChatID

@@ -72,8 +72,8 @@ export interface Call extends Cancellable {
   headers: HeaderList
   /** Of the request's body. */
   size: number
-  /** Returns the next bytes of that body; none at its end. */
-  read(length: number): Promise<Uint8Array>
+  /** Returns a range of that body, which is valid until the next call. */
+  read(offset: number, length: number): Promise<Uint8Array>
   head(status: number, headers: HeaderList): void
   /** Resolves when the page has room for more. */
   write(bytes: Uint8Array<ArrayBuffer>): Promise<void>
