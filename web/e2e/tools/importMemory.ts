@@ -9,7 +9,6 @@ import { log } from '../fixtures/page.mjs'
 import { acceptServer, foundChat, freeOrigin, keeperLink, startKeeper } from '../fixtures/webapp/ownServer.mjs'
 import { button, chatMenu, join as joinChat, newTab, paintPhoto } from '../fixtures/webapp/visitor.mjs'
 import { whatsAppExport } from '../fixtures/whatsAppExport.ts'
-import { until } from '../fixtures/member.mjs'
 
 const MESSAGES = Number(process.env.MESSAGES ?? 50_000)
 /** What a generated photo takes in the archive. */
@@ -56,6 +55,5 @@ await measure('sharing', async () => {
   await button(dialog, 'Share').click()
   await dialog.waitFor({ state: 'detached' })
 })
-await measure('until the server has it', () => until('the server has it', async () => (await alice.call('GET', '/files')).files[0]?.keepers === 1, LONG_MS))
 await profile.close()
 process.exit()
