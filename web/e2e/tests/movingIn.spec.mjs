@@ -55,6 +55,7 @@ test('movingIn', async ({ browser, nodes, watch, step }) => {
   await press(dialog, 'Who is who')
   await dialog.getByRole('combobox', { name: /^Dad/ }).selectOption({ label: 'bob' })
   await dialog.getByLabel('Share it with the members').press('Space')
+  await dialog.getByLabel('New members see earlier messages').press('Space')
   await press(dialog, 'Details')
   assert.deepEqual(await axe(page, 'what was found'), [])
   await press(dialog, 'Import')
