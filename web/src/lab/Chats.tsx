@@ -1,7 +1,8 @@
-import { type FormEvent, memo, useState } from 'react'
+import { memo, useState } from 'react'
 import { directionOfField } from '../text/direction'
 import { Avatar, useHue } from '../ui/Avatar'
 import { IconButton } from '../ui/Button'
+import { Form } from '../ui/Form'
 import { Icon } from '../ui/Icon'
 import { Action } from './Action'
 import { useLab } from './connection'
@@ -28,21 +29,20 @@ function Bubble({ line, mine }: { line: Line; mine: boolean }) {
 function Composer({ name, possible }: { name: string; possible: boolean }) {
   const lab = useLab()
   const [text, setText] = useState('')
-  const send = async (event: FormEvent) => {
-    event.preventDefault()
+  const send = async () => {
     if (!possible || text.trim() === '') return
     setText('')
     if (!(await lab.act('say', { member: name, text }))) setText((since) => `${text} ${since}`.trimEnd())
   }
   const label = t('Write as {name}', { name })
   return (
-    <form className="composer-line" onSubmit={(event) => void send(event)}>
+    <Form className="composer-line" onSubmit={() => void send()}>
       <input
         className="composer-field" aria-label={label} placeholder={possible ? label : t('{name} is offline', { name })} autoComplete="off" enterKeyHint="send"
         dir={directionOfField(text)} value={text} onChange={(event) => setText(event.target.value)}
       />
       <IconButton type="submit" className="composer-send" icon="send" label={t('Send')} tabIndex={-1} disabled={!possible || text.trim() === ''} />
-    </form>
+    </Form>
   )
 }
 

@@ -37,6 +37,7 @@ export function Form({ isIncomplete = false, obstacle, onSubmit, children, ...re
     }
   }
   return (
+    // oxlint-disable-next-line react/forbid-elements
     <form onSubmit={(event) => void submit(event)} {...rest}>
       {/* oxlint-disable-next-line react/jsx-no-constructed-context-values -- its only reader is a button */}
       <Standing value={{ isBlocked: isBusy || cannotSubmit, reasonId: reason === undefined ? undefined : reasonId }}>{children}</Standing>
