@@ -5,6 +5,7 @@ import { startPage } from './shell/start'
 import { applyTheme } from './state/theme'
 import { followViewport } from './shell/viewport'
 import { storedLanguage, storedTheme } from './state/storage'
+import { guardDoubleTaps } from './ui/doubleTap'
 import { unlockSoundOnGesture } from './ui/sound'
 import { isWebapp } from './webapp/site'
 import { switchLanguage } from './words/switch'
@@ -21,6 +22,7 @@ if (!isWebapp()) {
 }
 
 unlockSoundOnGesture()
+guardDoubleTaps()
 applyTheme(storedTheme.get())
 await switchLanguage(storedLanguage.get() ?? preferredLanguage(navigator.languages))
 followViewport()

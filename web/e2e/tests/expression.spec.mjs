@@ -1,7 +1,7 @@
 // Spoilers, the whole emoji set and closing a poll, by keyboard. With SHOTS, it takes pictures, also on a phone in Persian.
 import assert from 'node:assert/strict'
 import { axe } from '../fixtures/axe.mjs'
-import { phone } from '../fixtures/finger.mjs'
+import { phone, tap } from '../fixtures/finger.mjs'
 import { until } from '../fixtures/member.mjs'
 import { composer, log, row } from '../fixtures/page.mjs'
 import { open, startChat } from '../fixtures/running.mjs'
@@ -97,7 +97,7 @@ async function inOtherLanguages({ browser, nodes, watch, page }) {
   const { page: small } = await phone(browser, nodes.urls.bob, 'phone', watch, { locale: 'fa', colorScheme: 'dark' })
   await small.locator('.poll').first().waitFor()
   await shot(small, 'phone')
-  await small.locator('.composer-emoji').tap()
+  await tap(small.locator('.composer-emoji'))
   await small.locator('.emoji-groups').waitFor()
   await shot(small, 'phone-emoji')
 }

@@ -1,7 +1,7 @@
 // Finding things in a long chat, and the way back: the search beside the chat and on a phone, and the place that a chat keeps.
 import assert from 'node:assert/strict'
 import { axe } from '../fixtures/axe.mjs'
-import { phone } from '../fixtures/finger.mjs'
+import { phone, tap } from '../fixtures/finger.mjs'
 import { member, until } from '../fixtures/member.mjs'
 import { catchUp, chatIn, log, row } from '../fixtures/page.mjs'
 import { open, startChat } from '../fixtures/running.mjs'
@@ -106,20 +106,20 @@ async function inMenu({ page, step }) {
 async function onPhone({ browser, nodes, watch, step }) {
   step('finding: on a phone, a bar steps through the hits')
   const { page } = await phone(browser, nodes.urls.alice, 'phone', watch, { colorScheme: 'dark' })
-  await chatIn(page, /duck 240/).tap()
-  await button(page, 'More').tap()
-  await page.getByRole('menuitem', { name: 'Search messages' }).tap()
+  await tap(chatIn(page, /duck 240/))
+  await tap(button(page, 'More'))
+  await tap(page.getByRole('menuitem', { name: 'Search messages' }))
   await field(page).fill('duck')
   await page.getByText('More than 50 messages found').waitFor()
   await look(page, 'phone')
   assert.ok(await page.locator('.search-hit').first().evaluate((hit) => hit.scrollHeight <= hit.clientHeight), 'the hits overlap')
-  await page.getByRole('option', { name: /duck 180\./ }).tap()
+  await tap(page.getByRole('option', { name: /duck 180\./ }))
   await page.getByRole('dialog').waitFor({ state: 'detached' })
-  await button(page, 'Next result').tap()
+  await tap(button(page, 'Next result'))
   await page.getByText('32 of more than 50').waitFor()
   await inView(page, 'duck 178.')
   await look(page, 'steps')
-  await button(page, 'Back to where you were').tap()
+  await tap(button(page, 'Back to where you were'))
   await inView(page, `duck ${MANY}.`)
 }
 

@@ -1,6 +1,6 @@
 // The main screens of a phone in a pseudo-language whose texts are 40 % longer, and in other scripts.
 import assert from 'node:assert/strict'
-import { phone } from '../fixtures/finger.mjs'
+import { phone, tap as tapOn } from '../fixtures/finger.mjs'
 import { phoneChat } from '../fixtures/phoneChat.mjs'
 import { test } from '../fixtures/test.ts'
 
@@ -36,7 +36,7 @@ function inspect({ mark, allowed }) {
 }
 
 async function visitScreens(page, title, look) {
-  const tap = (selector) => page.locator(selector).first().tap()
+  const tap = (selector) => tapOn(page.locator(selector).first())
   const close = async () => {
     await page.keyboard.press('Escape')
     await page.locator('[role=dialog], [role=menu]').waitFor({ state: 'detached' })
@@ -60,7 +60,7 @@ async function visitScreens(page, title, look) {
   await page.keyboard.press('Alt+n')
   await opened('new chat', '.new-chat')
   await close()
-  await page.getByRole('navigation').getByRole('button', { name: title }).first().tap()
+  await tapOn(page.getByRole('navigation').getByRole('button', { name: title }).first())
   await opened('chat', '.message')
   await page.keyboard.press('Alt+m')
   await opened('details', '.panel-parts')

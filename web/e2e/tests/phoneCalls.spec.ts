@@ -2,7 +2,7 @@
 import { expect, type Locator, type Page } from '@playwright/test'
 import { axe } from '../fixtures/axe.mjs'
 import { NO_SCRIPT_OPTIMIZER } from '../fixtures/browser.mjs'
-import { phone } from '../fixtures/finger.mjs'
+import { phone, tap } from '../fixtures/finger.mjs'
 import { member, until } from '../fixtures/member.mjs'
 import { chatIn, composer, log } from '../fixtures/page.mjs'
 import { startChat } from '../fixtures/running.mjs'
@@ -37,7 +37,7 @@ async function expectFilling(screen: Locator, names: string[]): Promise<void> {
   await expect.poll(() => screen.boundingBox()).toEqual(body)
   await expect(composer(page)).toBeHidden()
   for (const name of names) {
-    await button(page, name).tap({ trial: true })
+    await tap(button(page, name), { trial: true })
     const { x, y, width, height } = await boxOf(button(page, name))
     const reach = body.width < body.height ? (y - body.y) / body.height : (x - body.x) / body.width
     expect(reach, `the place of ${name}`).toBeGreaterThan(0.5)
@@ -63,9 +63,9 @@ test('a call of two on phones', { tag: '@chromium' }, async ({ browser, nodes, w
   await devtools.send('Emulation.setSafeAreaInsetsOverride', { insets: SAFE_AREA })
 
   step('phone calls: the ring fills the screen, and a key meant for the composer does not answer')
-  await composer(bob).tap()
+  await tap(composer(bob))
   await look(alice, 'bar-of-two')
-  await button(alice, 'Start a call').tap()
+  await tap(button(alice, 'Start a call'))
   await expectFilling(call(alice), ['Mute', 'Turn camera on', 'Hang up'])
   expect((await boxOf(call(alice))).y).toBe(SAFE_AREA.top)
   await expectFilling(ring(bob), ['Answer', 'Decline', 'Answer with video'])
@@ -79,8 +79,8 @@ test('a call of two on phones', { tag: '@chromium' }, async ({ browser, nodes, w
   await bob.keyboard.press('Escape')
   await expect(log(bob).getByText('Call me')).toBeVisible()
   await look(bob, 'ringing-shrunk')
-  await button(bob, 'Enlarge the call').tap()
-  await button(bob, 'Answer').tap()
+  await tap(button(bob, 'Enlarge the call'))
+  await tap(button(bob, 'Answer'))
   await expect(call(bob)).toBeFocused()
   await expect(call(alice).getByRole('timer')).toBeVisible()
   await look(bob, 'voice-of-two')
@@ -91,25 +91,25 @@ test('a call of two on phones', { tag: '@chromium' }, async ({ browser, nodes, w
   await expect(button(alice, /^Enlarge the call/)).toBeFocused()
   await composer(alice).fill('One moment')
   await look(alice, 'voice-shrunk')
-  await button(alice, 'All chats').tap()
-  await chatIn(alice, /^bob/).tap()
+  await tap(button(alice, 'All chats'))
+  await tap(chatIn(alice, /^bob/))
   await expect(composer(alice)).toBeVisible()
-  await button(alice, /^Enlarge the call/).tap()
-  await button(alice, 'Hang up').tap()
+  await tap(button(alice, /^Enlarge the call/))
+  await tap(button(alice, 'Hang up'))
   await expect(composer(bob)).toBeVisible()
   await depth(1)
 
   step('phone calls: a video call starts with one tap')
-  await button(alice, 'Start a video call').tap()
+  await tap(button(alice, 'Start a video call'))
   await expect(ring(bob)).toContainText('Video call from alice')
-  await button(bob, 'Answer with video').tap()
+  await tap(button(bob, 'Answer with video'))
   await seesPictures(alice, 2)
   await expectFilling(call(bob), ['Mute', 'Turn camera off', 'Hang up'])
   await look(alice, 'video-of-two')
   await bob.setViewportSize(SIDEWAYS)
   await expectFilling(call(bob), ['Mute', 'Turn camera off', 'Hang up'])
   await look(bob, 'video-sideways')
-  await button(alice, 'Shrink the call').tap()
+  await tap(button(alice, 'Shrink the call'))
   await seesPictures(alice, 2)
   await look(alice, 'video-shrunk')
 
@@ -117,8 +117,8 @@ test('a call of two on phones', { tag: '@chromium' }, async ({ browser, nodes, w
   await bob.evaluate(() => {
     navigator.mediaDevices.getUserMedia = () => Promise.reject(new DOMException('Permission denied', 'NotAllowedError'))
   })
-  await button(bob, 'Turn camera off').tap()
-  await button(bob, 'Turn camera on').tap()
+  await tap(button(bob, 'Turn camera off'))
+  await tap(button(bob, 'Turn camera on'))
   for (const size of [SIDEWAYS, UPRIGHT]) {
     await bob.setViewportSize(size)
     const [notice, buttons] = [await boxOf(bob.locator('.toast-problem')), await boxOf(call(bob).locator('.call-buttons'))]
@@ -127,12 +127,12 @@ test('a call of two on phones', { tag: '@chromium' }, async ({ browser, nodes, w
   await look(bob, 'problem')
 
   step('phone calls: in a narrow window with a keyboard, a ring gives the focus back')
-  await button(alice, 'Hang up').tap()
+  await tap(button(alice, 'Hang up'))
   const { page: typist } = await phone(browser, `${nodes.urls['bob']}&chat=${id}`, 'typist', watch, { ...CALLER, isMobile: false, hasTouch: false })
   await composer(typist).click()
-  await button(alice, 'Start a call').tap()
+  await tap(button(alice, 'Start a call'))
   await expectFilling(ring(typist), [])
-  await button(alice, 'Hang up').tap()
+  await tap(button(alice, 'Hang up'))
   await expect(composer(typist)).toBeFocused()
 })
 
@@ -150,17 +150,17 @@ test('a call of three on phones', { tag: '@chromium' }, async ({ browser, nodes,
   await look(alice, 'bar-of-three')
 
   step('phone calls: three, also right to left')
-  await button(alice, 'Start a call').tap()
-  await button(bob, 'Join the call').tap()
-  await carol.locator('.call-banner > .button').tap()
+  await tap(button(alice, 'Start a call'))
+  await tap(button(bob, 'Join the call'))
+  await tap(carol.locator('.call-banner > .button'))
   await expect(call(bob).getByRole('listitem')).toHaveCount(3)
   await look(bob, 'voice-of-three')
-  for (const page of [alice, bob, carol]) await page.locator('.call-buttons > button:has(> .icon-cameraOff)').tap()
+  for (const page of [alice, bob, carol]) await tap(page.locator('.call-buttons > button:has(> .icon-cameraOff)'))
   await seesPictures(alice, 3)
   await expectFilling(call(alice), ['Mute', 'Hang up'])
   await look(alice, 'video-of-three')
   await look(carol, 'right-to-left')
-  await button(bob, /^Enlarge .?alice/).tap()
+  await tap(button(bob, /^Enlarge .?alice/))
   await look(bob, 'one-enlarged')
   await alice.setViewportSize(SIDEWAYS)
   await expectFilling(call(alice), ['Mute', 'Hang up'])

@@ -1,7 +1,7 @@
 // Walks through the screens of a phone with a notch, and measures what a finger has to hit. With SHOTS, it takes pictures.
 import assert from 'node:assert/strict'
 import { axe } from '../fixtures/axe.mjs'
-import { phone } from '../fixtures/finger.mjs'
+import { phone, tap } from '../fixtures/finger.mjs'
 import { chatIn, composer, row } from '../fixtures/page.mjs'
 import { phoneChat } from '../fixtures/phoneChat.mjs'
 import { start } from '../fixtures/running.mjs'
@@ -51,7 +51,7 @@ async function walker({ page, devtools, go, entries, depth }, faults) {
   const control = (name) => page.getByRole('button', { name, exact: true }).or(page.getByRole('menuitem', { name, exact: true })).last()
   /** Taps controls one after the other, and measures when `ready` is there. */
   const open = async (names, ready = '[role=dialog]') => {
-    for (const name of names) await (typeof name === 'string' || name instanceof RegExp ? control(name) : name).tap()
+    for (const name of names) await tap(typeof name === 'string' || name instanceof RegExp ? control(name) : name)
     await page.locator(ready).last().waitFor()
     await check(names.join(' '))
   }
@@ -128,7 +128,7 @@ async function inChat({ page, finger, title, check, open, backTo }) {
     await open([action], ready)
     if (action !== 'Edit') await backTo(1)
   }
-  await page.getByRole('button', { name: 'Cancel editing' }).tap()
+  await tap(page.getByRole('button', { name: 'Cancel editing' }))
   await page.locator('input[type=file]').setInputFiles({ name: 'lake.jpg', mimeType: 'image/jpeg', buffer: Buffer.from('lake') })
   await composer(page).pressSequentially('@b')
   await page.getByRole('option').waitFor()

@@ -5,7 +5,6 @@ import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
 import { Avatar } from '../ui/Avatar'
 import { Button } from '../ui/Button'
-import { useDoubleClickGuard } from '../ui/doubleClickGuard'
 import { t } from '../words/words'
 import { MannerButtons } from './Controls'
 
@@ -21,10 +20,9 @@ interface CallBannerProps {
 /** Names who is in a chat's call, and offers to join it. */
 export function CallBanner({ chat, names, view }: CallBannerProps) {
   const { calls } = useSession()
-  const guard = useDoubleClickGuard()
   const people = [...new Map(view.people.map((each) => [each.account ?? each.device, displayName(names, each)]))]
   return (
-    <section className="call-banner" aria-label={t('Ongoing call')} onClickCapture={guard}>
+    <section className="call-banner" aria-label={t('Ongoing call')}>
       <span className="call-faces">{people.slice(0, FACES).map(([account, name]) => <Avatar key={account} account={account} name={name} size="small" />)}</span>
       <p>{t('{who} are in a call', { who: formatList(people.map(([, name]) => name)), n: people.length })}</p>
       <MannerButtons muted={t('Join muted')} video={t('Join with video')} onJoin={(manner) => calls.ask(chat.id, manner)} />

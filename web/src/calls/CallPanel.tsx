@@ -3,7 +3,6 @@ import type { Chat } from '../api/types'
 import { useChatTitle } from '../state/context'
 import { displayName } from '../text/namesakes'
 import { IconButton } from '../ui/Button'
-import { useDoubleClickGuard } from '../ui/doubleClickGuard'
 import { useLayer } from '../ui/layers'
 import { t } from '../words/words'
 import { CallTroubles } from './CallTroubles'
@@ -42,7 +41,6 @@ export function CallPanel(props: CallPanelProps) {
   const title = useChatTitle(chat)
   const [full, setFull] = useFullScreen()
   const [choosing, setChoosing] = useState(false)
-  const guard = useDoubleClickGuard()
   const panel = useRef<HTMLElement>(null)
   useEffect(() => {
     if (document.activeElement === document.body) panel.current?.focus() // the button that began it is gone
@@ -55,7 +53,7 @@ export function CallPanel(props: CallPanelProps) {
     >
       {full && <h1 className="visually-hidden">{title}</h1>}
       {/* Above the tiles, whose height depends on the other callers: a button must not move during a click. */}
-      <div className="call-toolbar" onClickCapture={guard}>
+      <div className="call-toolbar">
         <p className="call-words">
           <CallStatus own={own} />
           {forwarder !== undefined && (

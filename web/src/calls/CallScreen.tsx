@@ -3,7 +3,6 @@ import type { Chat } from '../api/types'
 import { ChatFace } from '../chat/ChatFace'
 import { useChatTitle, useSession } from '../state/context'
 import { IconButton } from '../ui/Button'
-import { useDoubleClickGuard } from '../ui/doubleClickGuard'
 import { t } from '../words/words'
 import { CallTroubles } from './CallTroubles'
 import { CallStatus, HangUpButton, MediaButtons } from './Controls'
@@ -25,7 +24,6 @@ export function CallScreen(props: CallScreenProps) {
   const { calls } = useSession()
   const title = useChatTitle(chat)
   const [choosing, setChoosing] = useState(false)
-  const guard = useDoubleClickGuard()
   const screen = useRef<HTMLElement>(null)
   const shrink = () => {
     calls.setShrunk(true)
@@ -34,7 +32,7 @@ export function CallScreen(props: CallScreenProps) {
   useTakeover(screen, true, shrink)
   const hasNothingToShow = (own.view?.people.length ?? 0) <= 1 && own.picture === 'none'
   return (
-    <section ref={screen} className="call call-full call-screen" aria-label={t('Call')} data-phase={own.phase} data-region tabIndex={-1} onClickCapture={guard}>
+    <section ref={screen} className="call call-full call-screen" aria-label={t('Call')} data-phase={own.phase} data-region tabIndex={-1}>
       <div className="call-screen-head">
         <IconButton label={t('Shrink the call')} icon="shrink" onClick={shrink} />
         <div className="call-screen-words">

@@ -10,6 +10,8 @@ import { listen } from '../testing/sound'
 import { after, chat, loaded, member, node as alice, settled } from '../testing/samples'
 import { preloadParts } from '../ui/later'
 import { setLanguage } from '../words/words'
+import { mouseClick } from '../testing/press'
+import { guardDoubleTaps } from '../ui/doubleTap'
 import { callText } from './lineText'
 import { JOINED, LEFT, RING_BACK, WAITING } from './tones'
 
@@ -81,19 +83,19 @@ it('lets a member join but not start where only admins post', async () => {
   expect(within(screen.getByRole('navigation')).getByRole('button', { name: /Hike.*Ongoing call/u })).toBeTruthy()
 })
 
-it('takes a double click on Join or Hang up for one click, though the other appears under the pointer', async () => {
+it('takes a double click on Join or Hang up for one click, though the other appears under the pointer', async ({ onTestFinished }) => {
+  const guard = new AbortController()
+  guardDoubleTaps(guard.signal)
+  onTestFinished(() => guard.abort())
   const { session, set, node } = await show()
-  const secondClick = async (name: string) => fireEvent.click(await screen.findByRole('button', { name }), { detail: 2 })
+  const press = async (name: string, detail = 1) => mouseClick(await screen.findByRole('button', { name }), detail)
   set({ people: [caller('bob')] })
-  await click('Join')
+  await press('Join')
   await waitFor(() => expect(node.own('c1')).toBeDefined())
-  await secondClick('Hang up')
+  await press('Hang up', 2)
   expect(session.calls.own).not.toBeNull()
-  await click('Mute')
-  await secondClick('Unmute')
-  expect(session.calls.own?.muted).toBe(false)
-  await click('Hang up')
-  await secondClick('Join with video')
+  await press('Hang up')
+  await press('Join with video', 2)
   expect(session.calls.own).toBeNull()
 })
 

@@ -61,7 +61,7 @@ const SectionOfGrid = memo(function SectionOfGrid({ section, stop, tone, chosen 
       <p className="emoji-title" aria-hidden="true">{section.title}</p>
       <div className="emoji-cells">
         {section.emoji.map((one, at) => (
-          <button key={one.emoji} type="button" className="picker-emoji" tabIndex={at === stop ? 0 : -1} aria-label={one.name} title={one.name} aria-pressed={chosen?.has(toned(one, tone))}>
+          <button key={one.emoji} type="button" className="picker-emoji" data-repeats={chosen === undefined || undefined} tabIndex={at === stop ? 0 : -1} aria-label={one.name} title={one.name} aria-pressed={chosen?.has(toned(one, tone))}>
             {toned(one, tone)}
           </button>
         ))}

@@ -110,8 +110,8 @@ function Caption({ text = '', tree }: Partial<Said>) {
 function ZoomButtons({ zoom: { scale, by } }: { zoom: Zooming }) {
   return (
     <div className="viewer-pages">
-      <IconButton label={t('Zoom out')} keys="-" icon="zoomOut" aria-disabled={scale <= 1} onClick={() => by(1 / ZOOM_STEP)} />
-      <IconButton label={t('Zoom in')} keys="+" icon="zoomIn" aria-disabled={scale >= SCALE_LIMIT} onClick={() => by(ZOOM_STEP)} />
+      <IconButton label={t('Zoom out')} keys="-" icon="zoomOut" data-repeats aria-disabled={scale <= 1} onClick={() => by(1 / ZOOM_STEP)} />
+      <IconButton label={t('Zoom in')} keys="+" icon="zoomIn" data-repeats aria-disabled={scale >= SCALE_LIMIT} onClick={() => by(ZOOM_STEP)} />
     </div>
   )
 }
@@ -159,9 +159,9 @@ export function Viewer({ chat, files, said, shown, onShow, children }: ViewerPro
       <div className="viewer-tools">
         {files.length > 1 && (
           <div className="viewer-pages">
-            <IconButton label={t('Previous picture')} keys="←" icon="back" onClick={() => turn(-1)} />
+            <IconButton label={t('Previous picture')} keys="←" icon="back" data-repeats onClick={() => turn(-1)} />
             <span role="status">{t('{n} of {limit}', { n: at + 1, limit: files.length })}</span>
-            <IconButton label={t('Next picture')} keys="→" icon="next" onClick={() => turn(1)} />
+            <IconButton label={t('Next picture')} keys="→" icon="next" data-repeats onClick={() => turn(1)} />
           </div>
         )}
         {!isVideo(file) && <ZoomButtons zoom={zoom} />}

@@ -75,7 +75,7 @@ export function VoicePlayer({ sound, source, instead }: VoicePlayerProps) {
         />
       </span>
       <span className="voice-time">{playing || time > 0 ? playingTime(time) : total}</span>
-      <button type="button" className="voice-speed" aria-label={t('Speed: {n}×', { n: rate })} onClick={nextSpeed}><span>{t('{n}×', { n: rate })}</span></button>
+      <button type="button" className="voice-speed" data-repeats aria-label={t('Speed: {n}×', { n: rate })} onClick={nextSpeed}><span>{t('{n}×', { n: rate })}</span></button>
     </div>
   )
 }

@@ -1,7 +1,9 @@
-import { cleanup, fireEvent, screen } from '@testing-library/react'
+import { cleanup, screen } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { DropFiles, DroppedFile } from '../api/types'
 import { draw } from '../testing/draw'
+import { mouseClick } from '../testing/press'
+import { guardDoubleTaps } from '../ui/doubleTap'
 import { DropDialog } from './DropDialog'
 
 afterEach(cleanup)
@@ -21,20 +23,23 @@ function drawDialog() {
   return dropFiles
 }
 
-it('drops nothing unasked, and asks again before the last copies', async () => {
+it('drops nothing unasked, and asks again before the last copies', async ({ onTestFinished }) => {
+  const guard = new AbortController()
+  guardDoubleTaps(guard.signal)
+  onTestFinished(() => guard.abort())
   const dropFiles = drawDialog()
   expect(await screen.findByText('1 file (2 MB) can be fetched again, while a server or a member keeps it.')).toBeTruthy()
   expect(screen.getByText('1 file (2 MB) stays, because somebody still waits for it.')).toBeTruthy()
   expect(screen.getByText('last.jpg')).toBeTruthy()
   expect(dropFiles.mock.calls.every(([{ dry_run: isDry }]) => isDry)).toBe(true)
 
-  fireEvent.click(screen.getByRole('button', { name: 'Remove from this device' }))
+  mouseClick(screen.getByRole('button', { name: 'Remove from this device' }))
   const again = await screen.findByRole('button', { name: 'Remove the last copies too' })
   expect(screen.getByText('2 MB were freed.')).toBeTruthy()
-  fireEvent.click(again, { detail: 2 }) // the second half of a double click
+  mouseClick(again, 2) // the second half of a double click
   expect(dropFiles.mock.calls.some(([{ last_copies: isForced }]) => isForced)).toBe(false)
 
-  fireEvent.click(again)
+  mouseClick(again)
   expect(await screen.findByText('4 MB were freed.')).toBeTruthy()
   expect(dropFiles.mock.lastCall?.[0]).toMatchObject({ files: ['last'], last_copies: true })
 })

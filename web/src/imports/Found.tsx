@@ -117,7 +117,7 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
           <legend>{t('Which dates are right?')}</legend>
           {found.dates.map((reading) => (
             <label key={reading.order} className="check">
-              <input type="radio" name={id} checked={dates === reading.order} onChange={() => setDates(reading.order)} />
+              <input type="radio" name={id} required checked={dates === reading.order} onChange={() => setDates(reading.order)} />
               <span>{period(reading)} <span className="hint">({t(ORDERS[reading.order])})</span></span>
             </label>
           ))}

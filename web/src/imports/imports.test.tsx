@@ -45,7 +45,7 @@ it('imports ambiguous dates only in the order that the user has chosen', async (
   const add = vi.fn((_how: NewImport) => Promise.resolve<Import>({ ...past, dates: [{ order: 'dmy', first: AT, last: AT }, { order: 'mdy', first: AT, last: AT }] }))
   drop(add)
   fireEvent.click(await screen.findByText('Import'))
-  screen.getByText('Fill in the form first.')
+  screen.getByText(/^Still needed: .?Which dates are right/u)
   fireEvent.click(screen.getByLabelText(/Month, day, year/u))
   fireEvent.click(screen.getByRole('button', { name: 'Who is who' }))
   fireEvent.change(screen.getByLabelText(/^Mum/u), { target: { value: 'acc-carol' } })

@@ -40,7 +40,7 @@ export function Stories({ scenes, story }: { scenes: readonly Scene[]; story: St
     <ul className="stories">
       {scenes.map(({ id, title, summary }) => (
         <li key={id}>
-          <button type="button" className="story" aria-pressed={id === playing} title={fromLab(summary)} onClick={(event) => event.detail < 2 && void choose(id)}>
+          <button type="button" className="story" aria-pressed={id === playing} title={fromLab(summary)} onClick={() => void choose(id)}>
             <span className="story-sign"><Icon name={id === playing ? 'stop' : 'play'} /></span>
             {fromLab(title)}
           </button>

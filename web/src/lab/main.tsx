@@ -2,6 +2,7 @@
 import { createRoot } from 'react-dom/client'
 import { applyTheme } from '../state/theme'
 import { storedLanguage, storedTheme } from '../state/storage'
+import { guardDoubleTaps } from '../ui/doubleTap'
 import { matchLanguage } from '../words/match'
 import { setLanguage } from '../words/words'
 import { LAB_LANGUAGES } from './words'
@@ -9,6 +10,7 @@ import { App } from './App'
 import { Connection, ConnectionContext } from './connection'
 import './styles/index.css'
 
+guardDoubleTaps()
 applyTheme(storedTheme.get())
 setLanguage(matchLanguage([storedLanguage.get() ?? [], navigator.languages].flat(), LAB_LANGUAGES))
 

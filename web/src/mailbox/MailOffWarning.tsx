@@ -10,9 +10,10 @@ function lacksConsent(state: State): boolean {
   if (network?.mailboxes !== false) return false
   const chats = Object.values(rooms).map(({ chat }) => chat)
   if (chats.some((chat) => chat.phase === 'live' && needsConsent(chat)) || returning.some(needsConsent)) return true
-  const hasServer = usesOwnMailbox(state) || returning.some((join) => join.own_mailbox === true)
-  const isRestored = chats.some(({ problem }) => problem?.code === 'restored')
-  return !hasServer && (!isUnasked(network) || isRestored)
+  const restored = chats.filter(({ problem }) => problem?.code === 'restored') // they name no mailbox yet
+  const returnsByServer = returning.some((join) => join.own_mailbox === true) || restored.some(({ members }) => members.some(({ server }) => server !== undefined))
+  const hasServer = usesOwnMailbox(state) || returnsByServer
+  return !hasServer && (!isUnasked(network) || restored.length > 0)
 }
 
 /** Warns, above every screen, while a node without connections may not use mailboxes either, as after a restore. */

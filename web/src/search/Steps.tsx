@@ -17,8 +17,8 @@ export const Count = ({ search }: { search: Hits }) => <p role="status" classNam
 export function Steps({ search: { canStep, step } }: { search: Hits }) {
   return (
     <span className="search-steps" data-keeps-focus>
-      <IconButton label={t('Previous result')} keys="Shift+F3" icon="back" aria-disabled={!canStep(-1)} onClick={() => step(-1)} />
-      <IconButton label={t('Next result')} keys="F3" icon="next" aria-disabled={!canStep(1)} onClick={() => step(1)} />
+      <IconButton label={t('Previous result')} keys="Shift+F3" icon="back" data-repeats aria-disabled={!canStep(-1)} onClick={() => step(-1)} />
+      <IconButton label={t('Next result')} keys="F3" icon="next" data-repeats aria-disabled={!canStep(1)} onClick={() => step(1)} />
     </span>
   )
 }

@@ -101,6 +101,7 @@ it('shows an own mailbox without its secret or the question about public relays'
 it.each([
   ['no chat yet', [], false],
   ['a restored chat', [chat({ problem: { code: 'restored', title: '', detail: '' } })], true],
+  ['a restored chat with a server', [served(SERVER, { mailbox: false, own_mailbox: false, problem: { code: 'restored', title: '', detail: '' } })], false],
   ['only an own server', [served(SERVER)], false],
   ['a chat on public relays too', [served(SERVER), chat({ id: 'other', mailbox: true })], true],
 ])('speaks of public servers only where needed, to a guest with %s', async (_, chats, speaks) => {

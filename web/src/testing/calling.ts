@@ -137,7 +137,7 @@ export class FakeNode {
       leave: (chat, joining) => this.#answer(() => void (this.view(chat).session === joining && this.drop(chat))),
       decline: (chat) => this.#answer(() => void this.declined.push(chat)),
     }
-    const known = { calls, notifications: async () => ({ sound: true }) }
+    const known = { calls, imports: { status: async () => ({ running: [] }) }, notifications: async () => ({ sound: true }) }
     Object.defineProperty(session, 'api', { value: new Proxy(known, { get: (all, name) => all[name as keyof typeof known] ?? (() => new Promise(() => undefined)) }) })
     this.#connection('open')
   }

@@ -1,15 +1,13 @@
-import type { ComponentProps, MouseEvent } from 'react'
+import type { ComponentProps } from 'react'
 import { Icon, type IconName } from './Icon'
 
 type Look = 'plain' | 'primary' | 'quiet' | 'danger'
 
 type ButtonProps = ComponentProps<'button'> & { look?: Look; icon?: IconName }
 
-/** The second click of a double click does nothing, also on a button that has just taken the first one's place. */
-export function Button({ look = 'plain', icon, className = '', children, type = 'button', onClick, ...rest }: ButtonProps) {
-  const click = (event: MouseEvent<HTMLButtonElement>) => (event.detail > 1 ? event.preventDefault() : onClick?.(event))
+export function Button({ look = 'plain', icon, className = '', children, type = 'button', ...rest }: ButtonProps) {
   return (
-    <button type={type} className={`button button-${look} ${className}`} onClick={click} {...rest}>
+    <button type={type} className={`button button-${look} ${className}`} {...rest}>
       {icon !== undefined && <Icon name={icon} />}
       {children}
     </button>

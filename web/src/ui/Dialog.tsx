@@ -22,9 +22,6 @@ interface DialogProps {
   children: ReactNode
 }
 
-/** The first click of a double click may have shrunk the dialog, so that the second lands beside it. */
-const isSecondClick = (event: Event) => event instanceof MouseEvent && event.detail > 1
-
 export function Dialog({ open, onClose, title, description, shape = 'card', first, last, children }: DialogProps) {
   const popup = useRef<HTMLDivElement>(null)
   useLayer(open, onClose)
@@ -40,7 +37,7 @@ export function Dialog({ open, onClose, title, description, shape = 'card', firs
     event.stopPropagation()
   }
   return (
-    <Base.Root open={open} onOpenChange={(next, { event }) => !next && !isSecondClick(event) && onClose()}>
+    <Base.Root open={open} onOpenChange={(next) => !next && onClose()}>
       <Base.Portal>
         <Base.Backdrop className="backdrop" />
         <Base.Popup ref={popup} className={`dialog dialog-${shape}`} initialFocus={focus} finalFocus={focusAfter} onClickCapture={ignoreIfClosed} onSubmitCapture={ignoreIfClosed}>

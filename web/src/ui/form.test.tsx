@@ -1,6 +1,5 @@
 import { act, cleanup, fireEvent, render, screen } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
-import { Button } from './Button'
 import { Choice } from './Choice'
 import { Dialog } from './Dialog'
 import { Form, Submit } from './Form'
@@ -20,22 +19,19 @@ it('submits once until its request has ended', async () => {
   expect(onSubmit).toHaveBeenCalledTimes(2)
 })
 
-it('says why it cannot be submitted', () => {
+it('names what it lacks, or says why else it cannot be submitted', () => {
   const onSubmit = vi.fn()
-  const { rerender } = render(<Form isIncomplete onSubmit={onSubmit}><Submit>Send</Submit></Form>)
+  const fields = <><label>Name<input defaultValue="Ann" /></label><label>Title<input /></label><Submit>Send</Submit></>
+  const { rerender } = render(<Form isIncomplete onSubmit={onSubmit}>{fields}</Form>)
   expect(screen.queryByRole('alert')).toBeNull()
   fireEvent.click(send())
-  expect(screen.getByRole('button', { description: 'Fill in the form first.' })).toBe(send())
-  rerender(<Form obstacle="Too many." onSubmit={onSubmit}><Submit>Send</Submit></Form>)
+  expect(screen.getByRole('button', { description: /^Still needed: .?Title/u })).toBe(send())
+  expect(document.activeElement).toBe(screen.getByLabelText('Title'))
+  fireEvent.change(screen.getByLabelText('Title'), { target: { value: 'Hike' } })
+  expect(screen.queryByRole('alert')).toBeNull()
+  rerender(<Form obstacle="Too many." onSubmit={onSubmit}>{fields}</Form>)
   fireEvent.click(send())
   expect([screen.getByRole('alert').textContent, onSubmit.mock.calls]).toEqual(['Too many.', []])
-})
-
-it('ignores the second click of a double click', () => {
-  const onClick = vi.fn()
-  render(<Button onClick={onClick}>Send</Button>)
-  for (const detail of [1, 2]) fireEvent.click(send(), { detail })
-  expect(onClick).toHaveBeenCalledOnce()
 })
 
 it('does nothing in a dialog that is closing', async () => {

@@ -140,6 +140,7 @@ test('a phone imports a WhatsApp chat, shares it and restores it', { tag: '@chro
   await Promise.all([next.waitForEvent('framenavigated'), button(next, 'Continue').click()])
   await openChat(next, 'Family')
   await showsPhoto(next)
+  await expect(next.getByText('public servers')).toHaveCount(0)
 
   step('import: it is deleted')
   await button(log(next), 'Delete').click()
