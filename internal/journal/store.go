@@ -30,7 +30,7 @@ type Store interface {
 	// edit of one, which has the time of that message. A content leaves the index in the commit that deletes or replaces it.
 	Search(q Query) ([]Hit, error)
 
-	// IndexQueued adds one batch of new contents to the search index, and returns about how many are left. Search
+	// IndexQueued adds one batch of the contents that the search index lacks, and returns about how many are left. Search
 	// indexes all of them first, so a caller that must not block for long calls this until few are left.
 	IndexQueued() (left int, err error)
 
@@ -71,7 +71,9 @@ type Query struct {
 	ToMs    int64            // only what was sent before this time; 0: no bound
 	Limit   int
 
-	Links bool // only texts for which tokenize.MayLink holds
+	// Kind, if set, is one of a message's wire.FileKindsIn, or demes.GalleryLinks for texts for which tokenize.MayLink
+	// holds.
+	Kind demes.GalleryKind
 	// Below, if not 0, restricts the search to settled messages below this position. Each is returned once, highest
 	// position first. Chat must be set.
 	Below uint64

@@ -26,7 +26,7 @@ func (n *Node) openFeatures() {
 		},
 	})
 	n.MiniApps = miniapp.New(miniapp.Config{
-		Chats: chats, Store: n.store, Account: n.me.Account, Realtime: &n.realtime, OpenFile: n.OpenFile, WithFiles: n.MessagesWithFiles,
+		Chats: chats, Store: n.store, Account: n.me.Account, Realtime: &n.realtime, OpenFile: n.OpenFile, WithApps: n.MessagesWithApps,
 		Send: n.transport.sendLossy,
 	})
 	allChats := func() []demes.ChatID { return runner.IDsOf(n.chats.All()) }

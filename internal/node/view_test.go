@@ -206,7 +206,9 @@ func TestMessagesAreReadByPageTimeAndWord(t *testing.T) {
 	if got := orPanic(messages.PositionBefore(start + 2_500)); got != 2 {
 		t.Errorf("position %d is the last of 2.5 s, want 2", got)
 	}
-	hits := orPanic(messages.Search(r.chat, demes.SearchQuery{Limit: 10}, tokenize.Parse("duck")))
+	words := tokenize.Parse("duck")
+	indexed := orPanic(r.store.Search(journal.Query{Terms: words.Terms(), Limit: 10}))
+	hits := orPanic(messages.VisibleHits(r.chat, indexed, demes.SearchQuery{}, words))
 	if len(hits) != 2 || hits[0].Snippet != "three ducks" || hits[1].Snippet != "one duck" {
 		t.Errorf("a search for duck finds %+v", hits)
 	}

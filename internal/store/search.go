@@ -28,7 +28,7 @@ import (
 
 // searchVersion is the version of the search index. It must change with the tokenization or the indexed data,
 // which forces a rebuild: a row can only be deleted with the terms that it was inserted with.
-const searchVersion = "10 " + tokenize.Tables
+const searchVersion = "11 " + tokenize.Tables
 
 var searchValue = storekey.NewProfile("search", storekey.OfDevice, storekey.KeptOnRestore) // profile value: the version, once the index is complete
 
@@ -43,13 +43,13 @@ const (
 	indexIdle = time.Second
 )
 
-// The index also has terms for a row's chat and author, and for messages with files or links. They
-// begin with a character that no text's term contains.
+// The index also has terms for a row's chat and author, for messages with files, and for each
+// journal.Query.Kind. They begin with a character that no text's term contains.
 const (
 	chatTerm   = "\ue000c"
 	authorTerm = "\ue000a"
 	fileTerm   = "\ue000f"
-	linkTerm   = "\ue000l"
+	kindTerm   = "\ue000k"
 )
 
 // openSearch recreates the tables of the search index if their version is not the current one. complete is false
@@ -80,26 +80,41 @@ func (c *conn) openSearch() (complete bool, err error) {
 }
 
 // searchTerms returns the space-separated search terms for an event's plaintext, or "" if there are none. For an
-// edit, pass the edited message's attachment names as originalFiles, so that they stay searchable.
+// edit, pass the edited message's fileTerms as originalFiles, so that its files stay searchable.
 func searchTerms(chat int64, id demes.EventID, plain []byte, originalFiles string) string {
-	// The terms come from the text, poll options and attachment names. Synthetic terms are added for filtering, such
-	// as by chat or author.
-	text, files, options := wire.SearchableIn(plain)
-	if text != "" {
-		files += originalFiles
-	}
-	row := tokenize.Of(text + "\n" + files + "\n" + options)
-	if files != "" {
-		row = append(row, fileTerm)
+	text, names, options := wire.SearchableIn(plain)
+	row := tokenize.Of(text + "\n" + options)
+	switch {
+	case names != "":
+		row = append(row, fileTerms(plain))
+	case text != "" && originalFiles != "":
+		row = append(row, originalFiles)
 	}
 	if tokenize.MayLink(text) {
-		row = append(row, linkTerm)
+		row = append(row, kindFilterTerm(demes.GalleryLinks))
 	}
 	if len(row) == 0 {
 		return ""
 	}
 	return strings.Join(append(row, chatFilterTerm(chat), authorFilterTerm(id.Device)), " ")
 }
+
+// fileTerms returns the space-separated search terms for the names and kinds of a plaintext's files, or "" if it has
+// none.
+func fileTerms(plain []byte) string {
+	names := wire.NamesIn(plain)
+	if names == "" {
+		return ""
+	}
+	row := append(tokenize.Of(names), fileTerm)
+	for _, kind := range wire.FileKindsIn(plain) {
+		row = append(row, kindFilterTerm(kind))
+	}
+	return strings.Join(row, " ")
+}
+
+// kindFilterTerm returns the synthetic index term that restricts a search to one kind of message.
+func kindFilterTerm(kind demes.GalleryKind) string { return kindTerm + string(kind) }
 
 // chatFilterTerm returns the synthetic index term that restricts a search to one chat. chat is the chat's row id.
 func chatFilterTerm(chat int64) string { return fmt.Sprint(chatTerm, chat) }
@@ -160,6 +175,9 @@ func (s *Store) indexWhenIdle() {
 
 // IndexQueued implements journal.Store.
 func (s *Store) IndexQueued() (left int, err error) {
+	if left, err = s.buildStep(); left > 0 || err != nil {
+		return left, err
+	}
 	err = s.write("index", true, func(c *conn) error {
 		err := c.indexFresh(searchBatch)
 		left = c.fresh
@@ -168,9 +186,12 @@ func (s *Store) IndexQueued() (left int, err error) {
 	return left, err
 }
 
-// indexAll adds all queued messages to the search index. It works in batches, so that other writers can run in
+// indexAll adds all messages that the search index lacks. It works in batches, so that other writers can run in
 // between.
 func (s *Store) indexAll() (err error) {
+	for left := 1; left > 0 && err == nil; {
+		left, err = s.buildStep()
+	}
 	for left := math.MaxInt; left > 0 && err == nil; {
 		err = s.write("index", true, func(c *conn) error {
 			left = min(left, c.fresh) - searchBatch // texts queued meanwhile cannot prolong the loop
@@ -221,7 +242,7 @@ func (c *conn) indexFresh(limit int) error {
 // indexMissing adds the stored message r to the search index, unless it is already indexed or has no text.
 func (c *conn) indexMissing(r contentRow) error {
 	edited, err := c.editedBy(r)
-	files := wire.NamesIn(edited.plain.plain)
+	files := fileTerms(edited.plain.plain)
 	row := searchTerms(r.chat, r.id, r.plain.plain, files)
 	if err != nil || row == "" {
 		return err
@@ -252,7 +273,7 @@ func (c *conn) editedBy(r contentRow) (edited contentRow, err error) {
 
 // lookupIndexed returns what the search index holds for an event:
 //   - rowID: the id of its row in the index.
-//   - files: for an edit, the attachment names of the original message.
+//   - files: for an edit, the fileTerms of the original message.
 //   - terms: its search terms, or "" if the event is not indexed.
 func (c change) lookupIndexed(id demes.EventID) (rowID int64, files, terms string, err error) {
 	err = c.each(sqlFoundContent, func(r row) error {
@@ -268,7 +289,7 @@ func (c change) lookupIndexed(id demes.EventID) (rowID int64, files, terms strin
 }
 
 // index adds an event to the search index under the given space-separated terms. If the event edits a message,
-// originalFiles holds that message's attachment names.
+// originalFiles holds that message's fileTerms.
 func (c change) index(id demes.EventID, terms, originalFiles string, sentMs int64) error {
 	if err := c.exec(sqlFoundInsert, c.chat, id.Device[:], id.Seq, indexedSecond(sentMs)<<rowsBits, originalFiles); err != nil {
 		return err
@@ -324,14 +345,14 @@ func (c change) importedIDs() map[demes.EventID]bool {
 	return ids
 }
 
-// reindexEdits queues a message's edits for reindexing, so that they get the message's time and attachment
-// names. This is needed when an edit was indexed before the original message arrived.
+// reindexEdits queues a message's edits for reindexing, so that they get the message's time and
+// fileTerms. This is needed when an edit was indexed before the original message arrived.
 func (c change) reindexEdits(edited demes.EventID) error {
 	message, err := c.editedBy(contentRow{chat: c.chat, plain: plain{target: targetColumn(&edited)}})
 	if err != nil {
 		return err
 	}
-	files := wire.NamesIn(message.plain.plain)
+	files := fileTerms(message.plain.plain)
 	var edits []demes.EventID
 	err = c.each(sqlFoundEdits, func(r row) error {
 		lacksFiles := files != "" && r.ColumnText(2) != files
@@ -362,7 +383,7 @@ const (
 		CREATE TABLE fresh (number INTEGER PRIMARY KEY, chat INTEGER NOT NULL, device BLOB NOT NULL, seq INTEGER NOT NULL, sent INTEGER NOT NULL);
 		CREATE TABLE found (
 			number INTEGER PRIMARY KEY, chat INTEGER NOT NULL, device BLOB NOT NULL, seq INTEGER NOT NULL,
-			files TEXT NOT NULL, -- in the message that this content edits
+			files TEXT NOT NULL, -- the terms of those in the message that this content edits
 			UNIQUE (chat, device, seq)
 		);
 		CREATE VIRTUAL TABLE terms USING fts5(text, content='', columnsize=0, detail=none, tokenize='ascii', prefix='1');

@@ -68,8 +68,8 @@ func (c *conn) matchQuery(q journal.Query) (match string, known bool, err error)
 	if q.Files {
 		all = append(all, `"`+fileTerm+`"`)
 	}
-	if q.Links {
-		all = append(all, `"`+linkTerm+`"`)
+	if q.Kind != "" {
+		all = append(all, `"`+kindFilterTerm(q.Kind)+`"`)
 	}
 	var authors []string
 	for _, device := range q.Authors {

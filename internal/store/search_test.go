@@ -198,7 +198,7 @@ func TestIndexOfAnOlderProfileIsBuilt(t *testing.T) {
 
 	s = openStore(t, dir)
 	commit(t, s, &journal.Batch{Chat: chatID, Forget: []demes.EventID{canaryEvent(499)}, Contents: []journal.Content{needleContent(600)}})
-	s.AwaitIndex()
+	// The first search does not miss what the build has not reached.
 	for words, want := range map[string]int{"tonight": 500, needle(3): 1, needle(499): 0, needle(600): 1, "edited": 1, "edited third": 1} {
 		if got := find(t, s, words); got != want {
 			t.Errorf("%q: found %d, want %d", words, got, want)

@@ -68,6 +68,7 @@ type Store struct {
 	closing    chan struct{}  // closed by Close
 	closed     sync.Once      // guards close(closing)
 	background sync.WaitGroup // the goroutine that builds the search index
+	build      indexBuild
 
 	mu mutex // guards what follows
 	// Invariant: writer is the only connection that writes; nil once closed.
@@ -173,6 +174,7 @@ func open(dir string, o options) (_ *Store, err error) {
 		s.log.Warn("cannot migrate the search index; the next start retries", "err", err) // a profile opens on a full disk
 	}
 	if !indexed {
+		s.build.isNeeded = true
 		s.background.Go(s.buildIndex)
 	}
 	s.mu.Lock()

@@ -25,8 +25,7 @@ func (m Messages) Gallery(c *chat.Chat, kind demes.GalleryKind, beforePosition u
 			page.Items = append(page.Items, GalleryItems(m.complete(c, v), kind)...)
 		}
 	}
-	links := kind == demes.GalleryLinks
-	hits, err := m.store.Search(journal.Query{Chat: m.chat, Files: !links, Links: links, Below: cmp.Or(beforePosition, math.MaxInt64), Limit: maxGalleryReads + 1})
+	hits, err := m.store.Search(journal.Query{Chat: m.chat, Kind: kind, Below: cmp.Or(beforePosition, math.MaxInt64), Limit: maxGalleryReads + 1})
 	if err != nil {
 		return page, err
 	}

@@ -13,36 +13,19 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// searchDepth caps the index reads of a search at this multiple of its limit. Extra reads make up for hidden hits,
-// but the chat is blocked meanwhile, and a member can write any number of spoilers.
-const searchDepth = 4
+// SearchStart is what a chat contributes to a search before the store's index is read.
+type SearchStart struct {
+	Authors []demes.DeviceID // the devices that the query's From names here
+	Unsent  []demes.HitView  // the results in the outbox
+}
 
-// Search returns the chat's messages that match the query q. Only the current, visible text of a message is
-// matched. words is the tokenized query text.
-func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words tokenize.Query) (out []demes.HitView, err error) {
-	ask := journal.Query{Terms: words.Terms(), Chat: m.chat, Authors: authors(c, q.From), Files: q.Files, Limit: q.Limit}
-	if q.From != "" && len(ask.Authors) == 0 {
-		return nil, nil
+// StartSearch resolves the author of query q, and searches the outbox. words is the tokenized query text.
+func (m Messages) StartSearch(c *chat.Chat, q demes.SearchQuery, words tokenize.Query) (start SearchStart, err error) {
+	start.Authors = authors(c, q.From)
+	if q.From == "" || slices.Contains(start.Authors, c.Facts().Self()) {
+		start.Unsent, err = m.VisibleHits(c, unsentHits(c, q), q, words)
 	}
-	if !q.Since.IsZero() {
-		ask.FromMs = q.Since.UnixMilli()
-	}
-	if !q.Before.IsZero() {
-		ask.ToMs = q.Before.UnixMilli()
-	}
-	for {
-		found, err := m.store.Search(ask)
-		if err != nil {
-			return nil, err
-		}
-		out, err = m.visibleHits(c, append(found, unsentHits(c, ask)...), words)
-		out = slices.DeleteFunc(out, func(hit demes.HitView) bool { return !isInPeriod(hit.SentAt, q) })
-		exhausted := len(found) < ask.Limit || ask.Limit >= searchDepth*q.Limit
-		if err != nil || len(out) >= q.Limit || exhausted {
-			return out, err
-		}
-		ask.Limit *= 2 // otherwise a short result would look complete
-	}
+	return start, err
 }
 
 // isInPeriod reports whether a time passes the dates of a query.
@@ -50,20 +33,17 @@ func isInPeriod(at time.Time, q demes.SearchQuery) bool {
 	return !at.Before(q.Since) && (q.Before.IsZero() || at.Before(q.Before))
 }
 
-// visibleHits converts index hits to search results, one per message, dropping messages whose visible text does
-// not match words.
-func (m Messages) visibleHits(c *chat.Chat, hits []journal.Hit, words tokenize.Query) (out []demes.HitView, err error) {
+// VisibleHits converts index hits to search results, one per message. It drops the messages whose current, visible
+// text lacks the words, or whose time is outside the dates of q.
+func (m Messages) VisibleHits(c *chat.Chat, hits []journal.Hit, q demes.SearchQuery, words tokenize.Query) (out []demes.HitView, err error) {
 	seen := map[demes.EventID]bool{}
 	for _, hit := range hits {
-		id := hit.Event
-		if hit.Target != nil {
-			id = *hit.Target
-		}
+		id := hit.Message()
 		v, known, err := m.Find(c, id)
 		if err != nil {
 			return nil, err
 		}
-		if !known || seen[id] {
+		if !known || seen[id] || !isInPeriod(v.SentAt, q) {
 			continue
 		}
 		if found, matches := Match(v, words); matches {
@@ -84,17 +64,13 @@ func Match(v demes.MessageView, words tokenize.Query) (hit demes.HitView, matche
 }
 
 // unsentHits returns search candidates from the outbox, which the store's index does not cover. These are the
-// unsent messages and edits that pass the query's author and file filters. The caller must match the search
-// words and the dates.
-func unsentHits(c *chat.Chat, ask journal.Query) (hits []journal.Hit) {
-	if len(ask.Authors) > 0 && !slices.Contains(ask.Authors, c.Facts().Self()) {
-		return nil
-	}
+// unsent messages and edits that pass the query's file filter.
+func unsentHits(c *chat.Chat, q demes.SearchQuery) (hits []journal.Hit) {
 	for _, item := range c.Outbox().Unsigned() {
 		if !item.Kind.HasContent() {
 			continue
 		}
-		if ask.Files && len(wire.FilesIn(item.Payload)) == 0 {
+		if q.Files && len(wire.FilesIn(item.Payload)) == 0 {
 			continue
 		}
 		hit := journal.Hit{Event: demes.EventID{Device: c.Facts().Self(), Seq: item.Seq}}

@@ -129,6 +129,31 @@ func StoredFilesIn(plain []byte) []*File {
 	return files
 }
 
+// AppKind is the kind of a mini app's file, besides its part of the gallery.
+const AppKind demes.GalleryKind = "apps"
+
+// FileKindsIn returns the kind of each file in a stored content.
+func FileKindsIn(plain []byte) (kinds []demes.GalleryKind) {
+	content := readStored(plain)
+	for _, f := range Files(content) {
+		kinds = append(kinds, demes.FileView{Type: f.GetType(), Voice: SoundOf(f).Voice}.Gallery())
+	}
+	if content.GetActivity().GetApp() != nil {
+		kinds = append(kinds, AppKind)
+	}
+	return kinds
+}
+
+// SoundOf returns what a file says about its sound. What is beyond the limits is ignored, not refused: stored files
+// stay visible.
+func SoundOf(f *File) demes.NewFile {
+	sound := demes.NewFile{Type: f.GetType(), DurationMs: f.GetDurationMs(), Voice: f.GetVoice(), Waveform: f.GetWaveform()}
+	if sound.CheckSound() != nil {
+		return demes.NewFile{}
+	}
+	return sound
+}
+
 // NamesIn returns the names of the files in a stored content, one per line.
 func NamesIn(plain []byte) string {
 	var names []string

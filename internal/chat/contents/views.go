@@ -160,10 +160,8 @@ func FileView(f *wire.File) demes.FileView {
 		ID: wire.HashOf(f.GetId()).String(), Name: f.GetName(), Type: f.GetType(), Size: int64(f.GetSize()),
 		Preview: f.GetPreview(), Width: f.GetWidth(), Height: f.GetHeight(),
 	}
-	// What is beyond the limits is ignored, not refused: stored files stay visible.
-	if sound := (demes.NewFile{Type: view.Type, DurationMs: f.GetDurationMs(), Voice: f.GetVoice(), Waveform: f.GetWaveform()}); sound.CheckSound() == nil {
-		view.DurationMs, view.Voice, view.Waveform = sound.DurationMs, sound.Voice, sound.Waveform
-	}
+	sound := wire.SoundOf(f)
+	view.DurationMs, view.Voice, view.Waveform = sound.DurationMs, sound.Voice, sound.Waveform
 	if legal := filename.Portable(view.Name); legal != view.Name {
 		view.SaveAs = legal
 	}

@@ -29,9 +29,9 @@ type Config struct {
 	Account  demes.AccountID // of the user
 	Realtime *realtime.Channels
 	OpenFile func(context.Context, demes.ChatID, demes.Hash) (demes.FileView, io.ReadSeekCloser, error)
-	// WithFiles returns the messages of a chat that have files.
-	WithFiles func(context.Context, demes.ChatID) ([]demes.EventID, error)
-	Send      func(to demes.DeviceID, frame []byte)
+	// WithApps returns the messages of a chat that have a mini app, without those in the outbox.
+	WithApps func(context.Context, demes.ChatID) ([]demes.EventID, error)
+	Send     func(to demes.DeviceID, frame []byte)
 }
 
 // MiniApps serves the mini apps in all of a node's chats.
@@ -170,15 +170,31 @@ func appNotices(notify map[string]string) (out []*wire.AppNotice) {
 	return out
 }
 
+// unsentMessages returns the ids of the messages in a chat's outbox.
+func unsentMessages(c *chat.Chat, _ *view.Feed) (ids []demes.EventID, err error) {
+	for _, item := range c.Outbox().Unsigned() {
+		if item.Kind == demes.KindMessage {
+			ids = append(ids, demes.EventID{Device: c.Facts().Self(), Seq: item.Seq})
+		}
+	}
+	return ids, nil
+}
+
 // Apps returns the messages of a chat that have a mini app, the newest first.
 func (ma *MiniApps) Apps(ctx context.Context, id demes.ChatID) ([]demes.MessageView, error) {
-	withFiles, err := ma.cfg.WithFiles(ctx, id)
+	// The outbox comes first, since a message moves from there to the store.
+	unsent, err := view.Query(ctx, ma.cfg.Chats, id, unsentMessages)
 	if err != nil {
 		return nil, err
 	}
+	stored, err := ma.cfg.WithApps(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	candidates := slices.Compact(slices.SortedFunc(slices.Values(append(stored, unsent...)), demes.EventID.Compare))
 	return view.Query(ctx, ma.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) ([]demes.MessageView, error) {
 		out := []demes.MessageView{}
-		for _, event := range withFiles {
+		for _, event := range candidates {
 			v, known, err := f.Messages().Find(c, event)
 			if err != nil {
 				return nil, err

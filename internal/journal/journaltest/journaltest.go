@@ -62,6 +62,7 @@ func TestStore(t *testing.T, open Open) {
 		{"an edit is found at the time of its message", testSearchEditTime},
 		{"a search finds messages by their files", testSearchFiles},
 		{"a search finds files and links by position", testSearchByPosition},
+		{"a search finds files by their kind", testSearchByKind},
 		{"each import has a search index, which is deleted as a whole", testImportIndexes},
 		{"replies are found by the message that began them", testReplies},
 		{"a batch that fails takes secrets and contents with it", testSecretsAtomic},

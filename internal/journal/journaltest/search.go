@@ -47,10 +47,14 @@ func (m *MemoryStore) Search(q journal.Query) (hits []journal.Hit, err error) {
 
 func (d *Disk) matches(q journal.Query, c journal.Content) bool {
 	text, files, options := wire.SearchableIn(c.Plain)
+	kinds := wire.FileKindsIn(c.Plain)
 	if c.Target != nil && text != "" {
-		files = wire.NamesIn(d.Contents[*c.Target].Plain)
+		files, kinds = wire.NamesIn(d.Contents[*c.Target].Plain), wire.FileKindsIn(d.Contents[*c.Target].Plain)
 	}
-	if q.Links && !tokenize.MayLink(text) {
+	if tokenize.MayLink(text) {
+		kinds = append(kinds, demes.GalleryLinks)
+	}
+	if q.Kind != "" && !slices.Contains(kinds, q.Kind) {
 		return false
 	}
 	has := tokenize.Of(text + "\n" + files + "\n" + options)

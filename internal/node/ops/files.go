@@ -207,8 +207,3 @@ func (o *FileOps) OpenFile(ctx context.Context, id demes.ChatID, file demes.Hash
 	}
 	return contents.FileView(sent), reader, nil
 }
-
-// MessagesWithFiles returns the ids of a chat's messages that have attachments.
-func (o *FileOps) MessagesWithFiles(ctx context.Context, id demes.ChatID) ([]demes.EventID, error) {
-	return o.cfg.Chats.Read(ctx, id, func(r *runner.Runner, _ *chat.Chat) ([]demes.EventID, error) { return r.MessagesWithFiles(), nil })
-}

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/text/tokenize"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // SearchOpsConfig holds the dependencies of a SearchOps.
@@ -88,8 +89,7 @@ func (o *SearchOps) Search(ctx context.Context, q demes.SearchQuery) ([]demes.Hi
 	if err := o.awaitIndex(ctx); err != nil {
 		return nil, err
 	}
-	hits, err := o.collectHits(ctx, q.Chat, func(r *runner.Runner, c *chat.Chat) ([]demes.HitView, error) { return r.Messages.Search(c, q, words) })
-	return hits[:min(len(hits), q.Limit)], err
+	return (&search{ops: o, query: q, words: words}).run(ctx)
 }
 
 // SkippedChats returns the chats that a search skips because an error has stopped them. id is the chat being
@@ -104,30 +104,23 @@ func (o *SearchOps) SkippedChats(id demes.ChatID) (skipped []demes.Skipped) {
 	return skipped
 }
 
-// collectHits runs the search callback in one chat, or in all chats if id is zero, and returns the merged results,
-// newest first.
-func (o *SearchOps) collectHits(ctx context.Context, id demes.ChatID, find func(*runner.Runner, *chat.Chat) ([]demes.HitView, error)) ([]demes.HitView, error) {
-	chats := o.cfg.Chats.All()
-	if id != (demes.ChatID{}) {
-		r, err := o.cfg.Chats.Find(id)
-		if err != nil {
-			return nil, err
-		}
-		chats = []*runner.Runner{r}
+// chatsOf returns the given chat, or all chats if id is zero.
+func (o *SearchOps) chatsOf(id demes.ChatID) ([]*runner.Runner, error) {
+	if id.IsZero() {
+		return o.cfg.Chats.All(), nil
 	}
-	var hits []demes.HitView
-	for _, r := range chats {
-		found, err := o.cfg.Chats.Read(ctx, r.ID, find) // each chat has members of its own
-		if err != nil {
-			// A stopped or deleted chat must not hide the results of the others.
-			isSkipped := id == (demes.ChatID{}) && (r.IsStopped() || runner.IsUnknownChat(err))
-			if !isSkipped {
-				return nil, err
-			}
-		}
-		hits = append(hits, found...)
+	r, err := o.cfg.Chats.Find(id)
+	return []*runner.Runner{r}, err
+}
+
+// readOrSkip runs a callback in a chat. If the user has asked for all chats, one that is stopped or deleted is
+// skipped, so that it does not hide the results of the others.
+func (o *SearchOps) readOrSkip[T any](ctx context.Context, r *runner.Runner, asked demes.ChatID, read func(*runner.Runner, *chat.Chat) (T, error)) (T, error) {
+	got, err := o.cfg.Chats.Read(ctx, r.ID, read)
+	if err != nil && asked.IsZero() && (r.IsStopped() || runner.IsUnknownChat(err)) {
+		return got, nil
 	}
-	return newestHitsFirst(hits), ctx.Err()
+	return got, err
 }
 
 // newestHitsFirst sorts hits by time, and returns them.
@@ -149,5 +142,29 @@ func (o *SearchOps) Gallery(ctx context.Context, id demes.ChatID, kind demes.Gal
 
 // Starred lists the starred messages of a chat, newest first. With the zero id, it lists those of all chats.
 func (o *SearchOps) Starred(ctx context.Context, id demes.ChatID) ([]demes.HitView, error) {
-	return o.collectHits(ctx, id, func(r *runner.Runner, c *chat.Chat) ([]demes.HitView, error) { return r.Feed.Starred(c) })
+	chats, err := o.chatsOf(id)
+	if err != nil {
+		return nil, err
+	}
+	var hits []demes.HitView
+	for _, r := range chats {
+		starred, err := o.readOrSkip(ctx, r, id, func(r *runner.Runner, c *chat.Chat) ([]demes.HitView, error) { return r.Feed.Starred(c) })
+		if err != nil {
+			return nil, err
+		}
+		hits = append(hits, starred...)
+	}
+	return newestHitsFirst(hits), ctx.Err()
+}
+
+// MessagesWithApps returns the ids of a chat's stored messages that have a mini app.
+func (o *SearchOps) MessagesWithApps(ctx context.Context, id demes.ChatID) (messages []demes.EventID, err error) {
+	if err := o.awaitIndex(ctx); err != nil {
+		return nil, err
+	}
+	hits, err := o.cfg.Store.Search(journal.Query{Chat: id, Kind: wire.AppKind, Limit: math.MaxInt})
+	for _, hit := range hits {
+		messages = append(messages, hit.Message())
+	}
+	return messages, err
 }
