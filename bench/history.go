@@ -24,7 +24,7 @@ func exportAll(b *bench) string {
 	}
 	defer func() { _ = file.Close() }()
 	before := n.ProcessorTime()
-	if err := n.API().Export(context.Background(), g.Chat, url.Values{"format": {"html"}}, file); err != nil {
+	if _, err := n.API().Export(context.Background(), g.Chat, url.Values{"format": {"html"}}, file); err != nil {
 		b.Fatalf("export: %v", err)
 	}
 	return fmt.Sprintf("%.0f MB at most, %s of processor time (%d messages)",

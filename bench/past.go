@@ -62,7 +62,10 @@ func (b *bench) pastCost(messages int) (cost pastCost) {
 	for i, step := range []func(){
 		func() { importFrom(0) },
 		func() { importFrom(messages / 10) },
-		func() { b.must(n.API().Export(ctx, g.Chat, url.Values{"format": {"zip"}}, io.Discard)) },
+		func() {
+			_, err := n.API().Export(ctx, g.Chat, url.Values{"format": {"zip"}}, io.Discard)
+			b.must(err)
+		},
 	} {
 		before := n.ProcessorTime()
 		step()

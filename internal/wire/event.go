@@ -147,6 +147,18 @@ func OpenEvent(e *Event) (*demes.Event, error) {
 
 // OpenBody reads an event without its payload, and checks the author's signature.
 func OpenBody(body, signature []byte) (*demes.Event, error) {
+	event, err := ReadBody(body, signature)
+	if err != nil {
+		return nil, err
+	}
+	if err := CheckSignature(event); err != nil {
+		return nil, err
+	}
+	return event, nil
+}
+
+// ReadBody reads an event without its payload. It does not check the signature.
+func ReadBody(body, signature []byte) (*demes.Event, error) {
 	signed := &EventBody{}
 	if len(body) > demes.MaxEventBody {
 		return nil, fmt.Errorf("event body of %d bytes: %w", len(body), ErrTooLarge)
@@ -159,13 +171,10 @@ func OpenBody(body, signature []byte) (*demes.Event, error) {
 		return nil, err
 	}
 	event.Body, event.Signature, event.Hash = body, signature, demes.Sum(body)
-	if err := CheckSignature(event); err != nil {
-		return nil, err
-	}
 	return event, nil
 }
 
-// CheckSignature checks the signature of an event that ReadEvent has read.
+// CheckSignature checks the signature of an event that ReadEvent or ReadBody has read.
 func CheckSignature(e *demes.Event) error {
 	if !signedEvent(e).Valid() {
 		return fmt.Errorf("event %s: %w", e.ID, ErrSignature)

@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"encoding/base64"
+	"encoding/json"
 	"io"
 	"log/slog"
 	"net/http"
@@ -54,8 +56,11 @@ type transcriptInput struct {
 type file struct {
 	Type        string `header:"Content-Type"`
 	Disposition string `header:"Content-Disposition"`
+	Trailer     string `header:"Trailer" doc:"Names the trailer Demes-Lacks: JSON in base64, with the gaps that verifying the file would list."`
 	Body        func(huma.Context)
 }
+
+const lacksTrailer = "Demes-Lacks"
 
 // exporter serves chat exports. It logs why one broke off, because the response can no longer report that.
 type exporter struct{ log *slog.Logger }
@@ -75,15 +80,18 @@ func (e exporter) exportChat(ctx context.Context, n *node.Node, in *transcriptIn
 	if err != nil {
 		return nil, err
 	}
-	out, write := &file{Type: "application/jsonl", Disposition: route.Disposition("attachment", m.Title+".jsonl", "chat.jsonl")}, m.WriteJSON
+	mediaType, ending, write := "application/jsonl", ".jsonl", m.WriteJSON
 	if in.Format == "html" {
-		out.Type, out.Disposition, write = "text/html; charset=utf-8", route.Disposition("attachment", m.Title+".html", "chat.html"), m.WriteHTML
+		mediaType, ending, write = "text/html; charset=utf-8", ".html", m.WriteHTML
 	}
 	if !m.Fits(write) {
 		return nil, export.TooMany()
 	}
-	out.Body = e.stream(write)
-	return out, nil
+	return download(mediaType, m.Title, ending, e.stream(write, m.Lacks)), nil
+}
+
+func download(mediaType, title, ending string, body func(huma.Context)) *file {
+	return &file{Type: mediaType, Disposition: route.Disposition("attachment", title+ending, "chat"+ending), Trailer: lacksTrailer, Body: body}
 }
 
 func (e exporter) exportArchive(ctx context.Context, n *node.Node, chat demes.ChatID, part transcript.Part) (*file, error) {
@@ -91,8 +99,8 @@ func (e exporter) exportArchive(ctx context.Context, n *node.Node, chat demes.Ch
 	if err != nil {
 		return nil, err
 	}
-	body := e.stream(func(to io.Writer) error { return draft.WriteArchive(ctx, to) })
-	return &file{Type: "application/zip", Disposition: route.Disposition("attachment", draft.Title()+".zip", "chat.zip"), Body: body}, nil
+	body := e.stream(func(to io.Writer) error { return draft.WriteArchive(ctx, to) }, draft.Lacks)
+	return download("application/zip", draft.Title(), ".zip", body), nil
 }
 
 func (e exporter) exportPages(ctx context.Context, n *node.Node, in *transcriptInput, part transcript.Part) (*file, error) {
@@ -105,18 +113,20 @@ func (e exporter) exportPages(ctx context.Context, n *node.Node, in *transcriptI
 		return nil, err
 	}
 	options := transcript.PageOptions{Language: in.Language, Zone: zone, Has12HourClock: in.Clock == 12}
-	body := e.stream(func(to io.Writer) error { return draft.WritePages(ctx, to, options) })
-	return &file{Type: "application/zip", Disposition: route.Disposition("attachment", draft.Title()+".zip", "chat.zip"), Body: body}, nil
+	body := e.stream(func(to io.Writer) error { return draft.WritePages(ctx, to, options) }, draft.Lacks)
+	return download("application/zip", draft.Title(), ".zip", body), nil
 }
 
-// stream returns a response body that write produces.
-func (e exporter) stream(write func(io.Writer) error) func(huma.Context) {
+// stream returns a response body that write produces. A trailer then says what it lacks.
+func (e exporter) stream(write func(io.Writer) error, lacks func() transcript.Lacks) func(huma.Context) {
 	return func(ctx huma.Context) {
 		to := bufio.NewWriterSize(ctx.BodyWriter(), 64<<10)
 		if err := cmp.Or(write(to), to.Flush()); err != nil {
 			e.log.Warn("an export broke off", "err", err)
 			panic(http.ErrAbortHandler) // the caller must not take a part of the file for all of it
 		}
+		report, _ := json.Marshal(lacks()) // strings always encode
+		ctx.SetHeader(lacksTrailer, base64.StdEncoding.EncodeToString(report))
 	}
 }
 

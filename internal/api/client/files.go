@@ -95,20 +95,23 @@ func (c *Client) ReadFile(ctx context.Context, chat, file string, offset int64) 
 }
 
 // Export writes a chat as a file, which can be larger than any other answer. An error of the writer is returned as it is.
-func (c *Client) Export(ctx context.Context, chat string, query url.Values, to io.Writer) error {
+// It returns what the file lacks, as the JSON of a transcript.Lacks.
+func (c *Client) Export(ctx context.Context, chat string, query url.Values, to io.Writer) (lacks []byte, err error) {
 	response, err := c.stream(ctx, http.MethodGet, Path("chats", chat, "export")+"?"+query.Encode(), http.Header{}, nil, 0)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer func() { _ = response.Body.Close() }()
 	_, err = io.Copy(to, response.Body)
-	if err == nil || errors.As(err, new(*fs.PathError)) {
-		return err
+	switch {
+	case err == nil:
+		return base64.StdEncoding.DecodeString(response.Trailer.Get("Demes-Lacks"))
+	case errors.As(err, new(*fs.PathError)):
+		return nil, err
+	case ctx.Err() != nil:
+		return nil, c.transportError(ctx.Err())
 	}
-	if ctx.Err() != nil {
-		return c.transportError(ctx.Err())
-	}
-	return &demes.Error{Code: demes.CodeUnreachable, Title: "The export broke off", Detail: "Nothing was saved. Try again. The node's log says why.", Cause: err}
+	return nil, &demes.Error{Code: demes.CodeUnreachable, Title: "The export broke off", Detail: "Nothing was saved. Try again. The node's log says why.", Cause: err}
 }
 
 // stream makes a call that takes as long as its context lets it.

@@ -3,6 +3,7 @@ package exportcmd
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -124,11 +125,12 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 	if part.signed {
 		query.Set("signed", "true")
 	}
+	var report []byte
 	var refused error
 	err = atomicfile.Stream(file, func(to io.Writer) error {
 		progress := t.CountWritten()
 		defer progress.End()
-		refused = t.Node.Export(ctx, t.Chat.ID, query, io.MultiWriter(to, progress))
+		report, refused = t.Node.Export(ctx, t.Chat.ID, query, io.MultiWriter(to, progress))
 		return refused
 	})
 	if refused != nil && !errors.As(refused, new(*fs.PathError)) {
@@ -137,15 +139,12 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 		return localfile.Unwritable(file, err)
 	}
 	t.PrintResult(struct{}{}, "%s\n", console.Plain(file))
-	m, err := readTranscript(t.Console, file)
-	if err != nil {
-		return nil // the node's release is newer, and the file is saved in any case
+	var lacks transcript.Lacks
+	_ = json.Unmarshal(report, &lacks) // the file is saved in any case
+	for _, gap := range lacks.Gaps {
+		_, _ = fmt.Fprintln(t.Stderr, console.Plain(gap))
 	}
-	for _, lacks := range m.Gaps() {
-		_, _ = fmt.Fprintln(t.Stderr, console.Plain(lacks))
-	}
-	hasUnsettled := m.Unsettled != (transcript.Unsettled{}) || m.NotProven().Unsettled > 0
-	if hasUnsettled && t.Chat.WaitingText != "" {
+	if lacks.HasUnsettled && t.Chat.WaitingText != "" {
 		_, _ = fmt.Fprintf(t.Stderr, "Export again when that has settled. The chat waits for %s.\n", console.Plain(t.Chat.WaitingText))
 	}
 	return nil

@@ -94,6 +94,9 @@ func sharesImport(v demes.MessageView) bool {
 // Title returns the chat's title.
 func (d *Draft) Title() string { return d.transcript.Title }
 
+// Lacks returns what the export lacks, once it is written.
+func (d *Draft) Lacks() transcript.Lacks { return d.transcript.Lacks() }
+
 // WriteArchive streams the export as a ZIP, with a page and the messages' files.
 func (d *Draft) WriteArchive(ctx context.Context, to io.Writer) error {
 	archive := transcript.NewArchive(to)

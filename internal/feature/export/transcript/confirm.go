@@ -58,7 +58,11 @@ func (m *Transcript) Sign(c *wire.Confirmation) error {
 	return nil
 }
 
+// readSignatures ends every verification. It checks the queued signatures of the entries, and those of the file.
 func (m *Transcript) readSignatures() error {
+	if err := m.unchecked.check(); err != nil {
+		return err
+	}
 	if len(m.Signed) > maxSigned {
 		return errors.New("it has too many signatures")
 	}

@@ -52,3 +52,14 @@ func (h *Header) Gaps() (lines []string) {
 	}
 	return lines
 }
+
+// Lacks is what the maker of a file tells its user, who then need not read the file again.
+type Lacks struct {
+	Gaps         []string `json:"gaps,omitempty"`
+	HasUnsettled bool     `json:"has_unsettled,omitempty"` // a later export can prove more
+}
+
+// Lacks returns what a file lacks, once it is written.
+func (m *Transcript) Lacks() Lacks {
+	return Lacks{Gaps: m.Gaps(), HasUnsettled: m.Unsettled != (Unsettled{}) || m.NotProven().Unsettled > 0}
+}

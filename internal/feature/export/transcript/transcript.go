@@ -118,9 +118,10 @@ type Transcript struct {
 	Signers  []Signer
 
 	stated          statements
-	sharesImport    bool // some message does
-	showsMore       bool // than Format can
-	hasNewer        bool // some content is genuine, and a newer release may show more of it
+	unchecked       signatureQueue // empty once readSignatures has succeeded
+	sharesImport    bool           // some message does
+	showsMore       bool           // than Format can
+	hasNewer        bool           // some content is genuine, and a newer release may show more of it
 	chat            demes.ChatID
 	index, position uint64
 	line            uint64 // of the last entry
@@ -187,13 +188,13 @@ func (m *Transcript) appendEntry(p Proof) error {
 	}
 	m.rows = append(m.rows, row{changes: p.Changes})
 	if err := m.verifyEntry(&p); err != nil {
-		return fmt.Errorf("entry %d: %w", m.index, err)
+		return cmp.Or(m.unchecked.check(), fmt.Errorf("entry %d: %w", m.index, err))
 	}
 	m.size += int64(len(p.Body) + len(p.Signature) + len(p.Plain) + len(p.Payload))
 	if p.Void != "" {
 		m.voids++
 	}
-	return nil
+	return m.unchecked.checkIfFull()
 }
 
 // addPerson records the name of a person in the header and, if there is a certificate, verifies it and records the
@@ -227,8 +228,8 @@ func (m *Transcript) recordCert(cert *wire.DeviceCert, device demes.DeviceID) bo
 	return true
 }
 
-// verifyEntry verifies the signature and content of the next log entry, and applies it to the transcript's
-// messages and changes.
+// verifyEntry verifies the next log entry, and applies it to the transcript's messages and changes. It only queues
+// an event's signature.
 func (m *Transcript) verifyEntry(p *Proof) error {
 	m.index++
 	if len(p.Device) > 0 {
@@ -244,13 +245,14 @@ func (m *Transcript) verifyEntry(p *Proof) error {
 		m.extendHashes(p)
 		return nil
 	}
-	e, err := wire.OpenBody(p.Body, p.Signature)
+	e, err := wire.ReadBody(p.Body, p.Signature)
 	if err == nil && e.Kind == demes.KindFound {
 		e.Chat = demes.ChatID(e.Hash) // the event that creates a chat cannot name it
 	}
 	if err != nil || e.Chat != m.chat {
 		return errors.New("is not what its author signed")
 	}
+	m.unchecked.add(m.index, e)
 	if err := m.checkSeenHead(e, p.Line); err != nil {
 		return err
 	}
