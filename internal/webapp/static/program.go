@@ -14,9 +14,10 @@ import (
 	"github.com/demes-chat/demes/web/sqlite"
 )
 
-// buildFlags leave out symbols, and inlining where it adds much to the download and little to the speed.
+// buildFlags leave out symbols, and inlining where it adds much to the download and little to the speed. With the tag,
+// secp256k1 signs a note without its table, and more slowly.
 var buildFlags = []string{
-	"-ldflags=-s -w -buildid=",
+	"-ldflags=-s -w -buildid=", "-tags=tinygo",
 	"-gcflags=github.com/demes-chat/demes/...=-l", "-gcflags=github.com/danielgtaylor/...=-l", "-gcflags=google.golang.org/...=-l",
 }
 
@@ -52,7 +53,11 @@ func compile(ctx context.Context, source string) ([]byte, error) {
 	}
 	defer os.RemoveAll(dir)
 	path := filepath.Join(dir, "node.wasm")
-	if _, err := runGo(ctx, source, slices.Concat([]string{"build", "-o", path}, buildFlags, []string{MainPackage})...); err != nil {
+	overlay, err := writeOverlay(ctx, source, dir)
+	if err == nil {
+		_, err = runGo(ctx, source, slices.Concat([]string{"build", "-o", path, "-overlay", overlay}, buildFlags, []string{MainPackage})...)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("compile the node, which needs Go and the source of DeMes: %w", err)
 	}
 	return os.ReadFile(path)

@@ -57,7 +57,11 @@ var sharedData = regexp.MustCompile(`\.(opendefer|arginfo\d|argliveinfo|stkobj)\
 // One import, or one field of type *http.Client, links a megabyte that a browser never runs.
 func TestTheModuleLacksWhatABrowserDoesItself(t *testing.T) {
 	longtest.Only(t)
-	args := slices.Concat([]string{"build", "-o", os.DevNull}, buildFlags, []string{"-ldflags=-s -w -dumpdep", MainPackage})
+	overlay, err := writeOverlay(t.Context(), "", t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	args := slices.Concat([]string{"build", "-o", os.DevNull, "-overlay", overlay}, buildFlags, []string{"-ldflags=-s -w -dumpdep", MainPackage})
 	cmd := exec.CommandContext(t.Context(), "go", args...)
 	cmd.Env = append(os.Environ(), Env()...)
 	edges, err := cmd.CombinedOutput()
@@ -67,6 +71,7 @@ func TestTheModuleLacksWhatABrowserDoesItself(t *testing.T) {
 	for _, forbidden := range []string{
 		"github.com/ncruces/", "crypto/tls.(*Conn).Handshake", "net/http.(*Transport).RoundTrip", "net/http.(*http2ClientConn).",
 		"golang.org/x/text/encoding/japanese.", "github.com/pion/webrtc/", "github.com/quic-go/", "github.com/miekg/dns",
+		"github.com/decred/dcrd/dcrec/secp256k1/v4.compressedBytePoints",
 	} {
 		for edge := range strings.Lines(string(edges)) {
 			if strings.Contains(edge, "-> "+forbidden) && !sharedData.MatchString(edge) {
