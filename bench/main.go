@@ -5,6 +5,7 @@
 //	go run ./bench -only failover  what begins with that name
 //	go run ./bench -only headline  the README's figures
 //	go run ./bench -against HEAD~3 beside the program of that commit, with ratios
+//	go run ./bench sweep           every route and command, on a usual profile and a large one; see -help
 //	go run ./bench torture         random faults, and a verdict; see -help
 //	go run ./bench networks        real nodes behind routers; see -help
 //	go run ./bench sleep           the scenes about silence and sleep, side by side; see -help
@@ -28,6 +29,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/bench/calls"
+	"github.com/demes-chat/demes/bench/sweep"
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
@@ -112,7 +114,7 @@ type bench struct {
 func main() {
 	programs := map[string]func([]string) error{
 		"torture": tortureRun, "networks": networksRun, "sleep": sleepRun, "succession": successionRun, "floor-node": floorRun,
-		"mail": mailRun, "outside": outsideRun, "calls": calls.Main, calls.PlayerCommand: calls.Play,
+		"mail": mailRun, "outside": outsideRun, "sweep": sweep.Main, "calls": calls.Main, calls.PlayerCommand: calls.Play,
 	}
 	if len(os.Args) > 1 && programs[os.Args[1]] != nil {
 		if err := programs[os.Args[1]](os.Args[2:]); err != nil {
