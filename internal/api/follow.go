@@ -34,7 +34,7 @@ func (s *Server) Follow(r *http.Request, emit func(event []byte)) error {
 	shows, leave := s.pages.enter()
 	defer leave()
 	to := listener{sink: callback(emit), grant: grant, shows: shows, prepare: eventFormat(r.URL.Query())}
-	s.feed(r.Context(), n, to, r.URL.Query().Get("run"), since)
+	s.feed(r.Context(), n, to, r.URL.Query(), since)
 	return nil
 }
 

@@ -74,7 +74,7 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		defer leave()
 		awaitDisconnect(conn, cork)
 	}()
-	s.feed(gone, n, to, r.URL.Query().Get("run"), since)
+	s.feed(gone, n, to, r.URL.Query(), since)
 	_ = conn.CloseNow()
 	<-heard
 }
@@ -118,8 +118,10 @@ func resumePoint(query url.Values) (since uint64, refusal *problem.Problem) {
 	if len(query.Get("run")) > 128 {
 		return 0, problem.BadField("query.run", "is longer than 128 characters")
 	}
-	if !slices.Contains([]string{"", "true", "false"}, query.Get("brief")) {
-		return 0, problem.BadField("query.brief", "must be true or false")
+	for _, flag := range []string{"brief", "skim"} {
+		if !slices.Contains([]string{"", "true", "false"}, query.Get(flag)) {
+			return 0, problem.BadField("query."+flag, "must be true or false")
+		}
 	}
 	return since, nil
 }
@@ -155,10 +157,14 @@ type listener struct {
 
 // feed writes events until there are no more, or the browser is signed out. Pings
 // find a client that is gone.
-func (s *Server) feed(gone context.Context, n *node.Node, to listener, run string, since uint64) {
+func (s *Server) feed(gone context.Context, n *node.Node, to listener, query url.Values, since uint64) {
 	ctx, cancel := context.WithCancel(gone)
 	defer cancel()
-	events, missed := n.Live(ctx, run, since)
+	subscribe := n.Live
+	if query.Get("skim") == "true" {
+		subscribe = n.Skim
+	}
+	events, missed := subscribe(ctx, query.Get("run"), since)
 	ping := time.NewTicker(pingInterval)
 	defer ping.Stop()
 	var at EventPlace          // of the last event

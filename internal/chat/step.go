@@ -68,7 +68,9 @@ func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 // stepEvents verifies the events that a peer has sent, adds them to the pending set and acknowledges them.
 func (c *Chat) stepEvents(from demes.DeviceID, m *wire.Events) error {
 	var problem error
-	for _, o := range c.verifier.OpenEvents(m.GetEvents()) {
+	opened := c.verifier.OpenEvents(m.GetEvents())
+	c.keys.Preverify(session.Fresh(opened))
+	for _, o := range opened {
 		e, err := o.Event, o.Err
 		if err != nil {
 			return fmt.Errorf("events from %s: %w", from.Short(), err)

@@ -31,14 +31,14 @@ type noticeSource interface {
 
 // eventSource is what follow needs of a node.
 type eventSource interface {
-	Live(ctx context.Context, run string, since uint64) (<-chan demes.LiveEvent, bool)
+	Skim(ctx context.Context, run string, since uint64) (<-chan demes.LiveEvent, bool)
 }
 
 // follow calls handle with each live event of a node, and resubscribes if it falls behind. It returns when the
 // node closes.
 func follow(ctx context.Context, node eventSource, handle func(demes.LiveEvent)) {
 	for since, run := live.FromNow, ""; ; {
-		events, _ := node.Live(ctx, run, since)
+		events, _ := node.Skim(ctx, run, since)
 		at := since
 		for event := range events {
 			since, run = event.Seq, event.Run

@@ -21,7 +21,7 @@ type teller struct {
 
 func (n *teller) Account(context.Context) (demes.AccountView, error) { return n.account, nil }
 
-func (n *teller) Live(ctx context.Context, _ string, _ uint64) (<-chan demes.LiveEvent, bool) {
+func (n *teller) Skim(ctx context.Context, _ string, _ uint64) (<-chan demes.LiveEvent, bool) {
 	out := make(chan demes.LiveEvent)
 	go func() {
 		defer close(out)

@@ -17,7 +17,7 @@ var plantedViewBugs = []struct{ check, file, code, with string }{
 	{"listed", "../view/messages.go", "p.Messages = append(p.Messages, m.complete(c, v))", "if p.Messages = append(p.Messages, m.complete(c, v)); bug { p.Messages = append(p.Messages, v) }"},
 	{"counted", "../view/unread.go", "isUnread(c, e, 0)", "!bug && isUnread(c, e, 0)"},
 	{"notified", "../view/notify.go", "if m.Problem == nil {", "if m.Problem == nil && !bug {"},
-	{"found", "../view/search.go", "if len(ask.Authors) > 0 &&", "if bug || len(ask.Authors) > 0 &&"},
+	{"found", "../view/search.go", "range c.Outbox().Unsigned() {", "range c.Outbox().Unsigned() { if bug { break }"},
 	{"sent", "../chat/outbox/sent.go", "IsSent(seq uint64) bool {", "IsSent(seq uint64) bool { if bug { return false }"},
 	{"exported", "../feature/export/draft.go", "if part.To == 0 {", "if part.To == 0 && !bug {"},
 }

@@ -33,7 +33,8 @@ type feedReader struct {
 	id      demes.ChatID
 	feed    *view.Feed
 	events  <-chan demes.LiveEvent
-	said    uint64 // messages
+	said    uint64         // messages
+	replyTo *demes.EventID // what the next messages answer
 }
 
 func newFeedReader(t *testing.T, title string) *feedReader {
@@ -80,7 +81,11 @@ func (r *feedReader) settle(texts ...string) *session.Output {
 		r.said++
 		r.now.Wall += 1_000
 		id := demes.EventID{Device: demes.DeviceID(key.Public().(ed25519.PublicKey)), Seq: r.said}
-		plain, commit := wire.PutContent([16]byte{}, &wire.MessageContent{Text: text})
+		content := &wire.MessageContent{Text: text}
+		if r.replyTo != nil {
+			content.ReplyTo = wire.PutRef(*r.replyTo)
+		}
+		plain, commit := wire.PutContent([16]byte{}, content)
 		e := wire.Seal(key, wire.Draft{Chat: r.id, ID: id, Kind: demes.KindMessage, SentAt: r.now.Wall, Content: commit, Payload: []byte("encrypted")})
 		e.Plain = plain
 		batch.Settled = append(batch.Settled, journal.Entry{Index: r.said, Position: r.said, LogMs: r.now.Wall, Event: e})
@@ -199,7 +204,7 @@ func TestMessagesAreReadByPageTimeAndWord(t *testing.T) {
 	r := newFeedReader(t, "Ducks")
 	start, messages := r.now.Wall, r.feed.Messages()
 	r.settle("one duck", "two geese", "three ducks", "four swans")
-	page := orPanic(messages.Page(r.chat, 1, 0, 2))
+	page := orPanic(messages.Page(r.chat, 1, 0, 2, 0))
 	if got := page.Messages; len(got) != 2 || got[0].Text != "two geese" || got[1].Text != "three ducks" || page.Head.Position != 4 {
 		t.Errorf("two messages after the first: %+v", page)
 	}

@@ -32,7 +32,7 @@ func (s *Sender) follow(ctx context.Context, events <-chan demes.LiveEvent) {
 		if ctx.Err() != nil || count <= 1 { // a closed node only greets; else this was too slow
 			return
 		}
-		events, _ = s.node.Live(ctx, "", live.FromNow)
+		events, _ = s.node.Skim(ctx, "", live.FromNow)
 	}
 }
 

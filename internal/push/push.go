@@ -26,7 +26,7 @@ import (
 
 // Node is what a Sender needs of a node.
 type Node interface {
-	Live(ctx context.Context, run string, since uint64) (events <-chan demes.LiveEvent, missed bool)
+	Skim(ctx context.Context, run string, since uint64) (events <-chan demes.LiveEvent, missed bool)
 	Chat(ctx context.Context, id demes.ChatID) (demes.ChatView, error)
 	Chats(ctx context.Context) ([]demes.ChatView, error)
 	FindMessage(ctx context.Context, id demes.ChatID, message demes.EventID) (demes.MessageView, error)
@@ -289,7 +289,7 @@ func (s *Sender) listen(on bool) {
 	switch {
 	case on && s.unfollow == nil:
 		ctx, stop := context.WithCancel(context.Background())
-		events, _ := s.node.Live(ctx, "", live.FromNow)
+		events, _ := s.node.Skim(ctx, "", live.FromNow)
 		s.unfollow = stop
 		s.running.Go(func() { s.follow(ctx, events) })
 	case !on && s.unfollow != nil:

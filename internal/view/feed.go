@@ -42,6 +42,7 @@ type Feed struct {
 	pending    pendingUpdates
 	outgoing   outgoing
 	held       held
+	flood      flood
 	shown      shown
 	unarrived  int          // how many accounts the last view has left out; see offers.go
 	claimsSeen *anew.Claims // from which the last view has its successor
@@ -186,10 +187,27 @@ func (f *Feed) publishChat(c *chat.Chat, kind session.NoticeKind, notice session
 // ShowNew sends the UI the newly received, uncommitted messages listed in out.Notices, and removes them from that
 // list. The user gets one notification for all of them.
 func (f *Feed) ShowNew(c *chat.Chat, out *session.Output) {
+	arrived := func(n session.Notice) *demes.Event {
+		if n.Kind != session.NoticeMessage || n.Event.Device == f.cfg.Me.Device {
+			return nil
+		}
+		return c.Facts().Pending().Get(n.Event)
+	}
+	count := 0
+	for _, n := range out.Notices {
+		if arrived(n) != nil {
+			count++
+		}
+	}
+	isFlood := f.countArrivals(count)
 	var views []demes.MessageView
 	out.Notices = slices.DeleteFunc(out.Notices, func(n session.Notice) bool {
 		if n.Kind != session.NoticeMessage || n.Event.Device == f.cfg.Me.Device {
 			return false
+		}
+		if e := arrived(n); e != nil && isFlood {
+			f.skip(c, n.Event, &journal.Entry{Event: e})
+			return true
 		}
 		view, known := f.messages.pending(c, n.Event)
 		if known {
@@ -227,15 +245,12 @@ func (f *Feed) publishViews(c *chat.Chat, views ...demes.MessageView) {
 // publishSettled sends the committed messages with the given IDs to the UI, in batches. It takes each message from
 // the given map of newly committed log entries if it is there, and otherwise reads it from the store.
 func (f *Feed) publishSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.EventID]*journal.Entry) {
+	isFlood := f.countArrivals(len(ids))
 	for len(ids) > 0 {
 		n := min(len(ids), maxEventMessages)
 		views := make([]demes.MessageView, 0, n)
 		for _, id := range ids[:n] {
-			if entry, here := settled[id]; here {
-				f.all.settled.Add(1)
-				f.prefs.recordSettled(c, *entry)
-				views = append(views, f.messages.view(c, *entry))
-			} else if view, known := f.find(c, id); known && !isCleared(c, view) {
+			if view, isShown := f.settledView(c, id, settled[id], isFlood && id.Device != f.cfg.Me.Device); isShown {
 				views = append(views, view)
 			}
 		}
@@ -248,6 +263,24 @@ func (f *Feed) publishSettled(c *chat.Chat, ids []demes.EventID, settled map[dem
 		}
 		ids = ids[n:]
 	}
+}
+
+// settledView returns the view of a committed message, unless it is skipped, unknown or cleared. entry is nil if the
+// message was committed earlier.
+func (f *Feed) settledView(c *chat.Chat, id demes.EventID, entry *journal.Entry, isSkipped bool) (view demes.MessageView, isShown bool) {
+	if entry != nil {
+		f.all.settled.Add(1)
+		f.prefs.recordSettled(c, *entry)
+	}
+	switch {
+	case isSkipped:
+		f.skip(c, id, entry)
+		return view, false
+	case entry != nil:
+		return f.messages.view(c, *entry), true
+	}
+	view, known := f.find(c, id)
+	return view, known && !isCleared(c, view)
 }
 
 // publishChanges sends the UI the chat's new system messages, such as a member joining or leaving, which it takes
@@ -298,7 +331,9 @@ func (f *Feed) scheduleUpdateAfter(delayMs int64) {
 
 // Due returns the time at which the next batched UI update or delayed notification is due, in monotonic ms, or 0
 // if there is none. The Update method must be called at that time.
-func (f *Feed) Due() int64 { return session.Earlier(f.pending.due, f.held.due) }
+func (f *Feed) Due() int64 {
+	return session.Earlier(session.Earlier(f.pending.due, f.held.due), f.flood.due())
+}
 
 // Update sends the UI the batched updates and delayed user notifications that are due. It also corrects or
 // withdraws the chat's on-screen notification if that has become out of date.
@@ -307,6 +342,7 @@ func (f *Feed) Update(c *chat.Chat) {
 		return
 	}
 	defer f.refreshNotification(c)
+	f.showSkipped(c)
 	f.releaseHeld(c)
 	f.refreshSuccessor(c)
 	now := f.cfg.Now().Mono

@@ -59,9 +59,9 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 }
 
 // Page returns up to limit committed messages with after < position < before. A bound of 0 is ignored; if both are
-// 0, Page returns the newest messages. If the page reaches the last committed message, the uncommitted messages
-// are appended. See node.Node.Messages.
-func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, error) {
+// 0, Page returns the newest messages. If the page reaches the last committed message, the newest maxUnsettled
+// uncommitted messages are appended. See node.Node.Messages.
+func (m Messages) Page(c *chat.Chat, after, before uint64, limit, maxUnsettled int) (Page, error) {
 	cleared := c.Contents().ClearedPosition()
 	if after != 0 {
 		after = max(after, cleared)
@@ -100,7 +100,7 @@ func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, err
 		p.Messages = slices.Insert(p.Messages, at, views...)
 	}
 	if reachesEnd {
-		for _, v := range c.Views().Unsettled() {
+		for _, v := range c.Views().NewestUnsettled(maxUnsettled) {
 			p.Messages = append(p.Messages, m.complete(c, v))
 		}
 	}

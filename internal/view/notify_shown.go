@@ -26,10 +26,17 @@ type shown struct {
 	read         [2]uint64 // the read mark and the read-ahead version when it was derived
 }
 
-// appendNotices concatenates two lists of notification items and returns the last maxUnread items.
+// appendNotices concatenates two lists of notification items and returns the last maxUnread items. The first of
+// them gives way to the last mention that would be dropped.
 func appendNotices(to, more []notice) []notice {
 	to = append(to, more...)
-	return to[max(0, len(to)-maxUnread):]
+	cut := max(0, len(to)-maxUnread)
+	for _, dropped := range slices.Backward(to[:cut]) {
+		if dropped.Mention && !to[cut].Mention {
+			to[cut] = dropped
+		}
+	}
+	return to[cut:]
 }
 
 // summarize combines several notification items into one notification that quotes the last item. It applies the

@@ -15,7 +15,7 @@ var previewPages = [...]int{5, 100}
 func (m Messages) Preview(c *chat.Chat) (demes.PreviewView, error) {
 	p := demes.PreviewView{Chat: m.chat.String()}
 	for _, limit := range previewPages {
-		page, err := m.Page(c, 0, 0, limit)
+		page, err := m.Page(c, 0, 0, limit, limit)
 		if err != nil {
 			return p, err
 		}

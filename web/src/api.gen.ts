@@ -7463,6 +7463,7 @@ export interface operations {
                 headers: {
                     "Content-Disposition"?: string;
                     "Content-Type"?: string;
+                    Trailer?: string;
                     [name: string]: unknown;
                 };
                 content: {
@@ -8436,6 +8437,8 @@ export interface operations {
                 since?: string;
                 /** @description The number of messages, up to 1000. */
                 limit?: number;
+                /** @description Only so many of the newest unsettled messages. Without it, the last page has all. */
+                unsettled?: number;
             };
             header?: never;
             path: {
@@ -10316,6 +10319,8 @@ export interface operations {
                 since?: number;
                 /** @description The run that since belongs to. */
                 run?: string;
+                /** @description The node may send reset instead of the messages of a catch-up. It does so only while every client since its start has asked for that. */
+                skim?: boolean;
                 /** @description Send placed instead of settled for messages that this connection has carried already. */
                 brief?: boolean;
             };

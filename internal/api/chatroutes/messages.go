@@ -3,6 +3,7 @@ package chatroutes
 import (
 	"cmp"
 	"context"
+	"math"
 	"net/http"
 	"reflect"
 
@@ -112,6 +113,8 @@ type pageInput struct {
 	Before optional[uint64] `query:"before" minimum:"1" doc:"Only messages before this position."`
 	Since  pastTime         `query:"since" doc:"Only messages from this time on. It replaces after."`
 	Limit  int              `query:"limit" minimum:"1" default:"100" doc:"The number of messages, up to 1000."`
+
+	Unsettled int `query:"unsettled" minimum:"1" doc:"Only so many of the newest unsettled messages. Without it, the last page has all."`
 }
 
 func listMessages(ctx context.Context, n *node.Node, in *pageInput) (*route.Answer[demes.PageView], error) {
@@ -127,16 +130,17 @@ func listMessages(ctx context.Context, n *node.Node, in *pageInput) (*route.Answ
 		}
 		in.After = optional[uint64]{Value: before, Given: true}
 	}
+	maxUnsettled := cmp.Or(in.Unsettled, math.MaxInt)
 	if in.After.Given && in.After.Value == 0 && !in.Before.Given {
-		return route.Answered(firstPage(ctx, n, id, limit))
+		return route.Answered(firstPage(ctx, n, id, limit, maxUnsettled))
 	}
-	messages, head, err := n.Messages(ctx, id, in.After.Value, in.Before.Value, limit)
+	messages, head, err := n.LimitedMessages(ctx, id, in.After.Value, in.Before.Value, limit, maxUnsettled)
 	return route.Answered(demes.PageView{Messages: route.List(route.WholeMessages(messages)), Head: head}, err)
 }
 
 // firstPage begins with the first message that this device holds. To the node
 // "after 0" means no bound, so the first position is asked for by itself.
-func firstPage(ctx context.Context, n *node.Node, id demes.ChatID, limit int) (demes.PageView, error) {
+func firstPage(ctx context.Context, n *node.Node, id demes.ChatID, limit, maxUnsettled int) (demes.PageView, error) {
 	first, head, err := n.Messages(ctx, id, 0, 2, 1)
 	if err != nil {
 		return demes.PageView{}, err
@@ -146,7 +150,7 @@ func firstPage(ctx context.Context, n *node.Node, id demes.ChatID, limit int) (d
 	}
 	if len(first) < limit {
 		var more []demes.MessageView
-		more, head, err = n.Messages(ctx, id, 1, 0, limit-len(first))
+		more, head, err = n.LimitedMessages(ctx, id, 1, 0, limit-len(first), maxUnsettled)
 		first = append(first, more...)
 	}
 	return demes.PageView{Messages: route.List(route.WholeMessages(first)), Head: head}, err

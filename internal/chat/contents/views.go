@@ -2,6 +2,7 @@ package contents
 
 import (
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -200,19 +201,26 @@ func (vs *Views) countUnsettledHolders(id demes.EventID) int {
 
 // Unsettled returns all uncommitted messages for display: first those awaiting commit, in their tentative order,
 // then those still in the outbox.
-func (vs *Views) Unsettled() []demes.MessageView {
-	out := []demes.MessageView{}
-	for _, e := range vs.facts.Pending().InOrder() {
-		if e.Kind == demes.KindMessage && (e.ID.Device == vs.facts.Self() || !vs.facts.Config().Planted.Has(planted.Unlisted)) {
-			out = append(out, vs.Message(journal.Entry{Event: e}))
-		}
-	}
+func (vs *Views) Unsettled() []demes.MessageView { return vs.NewestUnsettled(math.MaxInt) }
+
+// NewestUnsettled returns the last messages of Unsettled, and builds no view of the others.
+func (vs *Views) NewestUnsettled(limit int) []demes.MessageView {
+	var unsent []demes.MessageView
 	for _, item := range vs.outbox.Unsigned() {
 		if item.Kind == demes.KindMessage {
-			out = append(out, vs.outboxMessage(item))
+			unsent = append(unsent, vs.outboxMessage(item))
 		}
 	}
-	return out
+	unsent = unsent[max(0, len(unsent)-limit):]
+	pending := slices.DeleteFunc(vs.facts.Pending().InOrder(), func(e *demes.Event) bool {
+		isUnlisted := e.ID.Device != vs.facts.Self() && vs.facts.Config().Planted.Has(planted.Unlisted)
+		return e.Kind != demes.KindMessage || isUnlisted
+	})
+	out := []demes.MessageView{}
+	for _, e := range pending[max(0, len(pending)+len(unsent)-limit):] {
+		out = append(out, vs.Message(journal.Entry{Event: e}))
+	}
+	return append(out, unsent...)
 }
 
 // outboxMessage returns the UI view of a message that is still in the outbox.

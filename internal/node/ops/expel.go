@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -144,7 +145,7 @@ type scan struct {
 // scanPage scans the page before a position, or the newest one for 0.
 func scanPage(r *runner.Runner, c *chat.Chat, account demes.AccountID, before uint64) (scan, error) {
 	found := scan{oldest: 1}
-	page, err := r.Messages.Page(c, 0, before, deletionPage)
+	page, err := r.Messages.Page(c, 0, before, deletionPage, math.MaxInt)
 	if err != nil {
 		return found, err
 	}

@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -41,10 +42,15 @@ func (o *MessageOps) Changes(ctx context.Context, id demes.ChatID) ([]demes.Chan
 // exclusive bounds on the log position, and 0 means no bound. With no bounds, the page holds the newest messages.
 // The page that ends the log also includes the uncommitted messages.
 func (o *MessageOps) Messages(ctx context.Context, id demes.ChatID, afterPos, beforePos uint64, limit int) ([]demes.MessageView, demes.PageHead, error) {
+	return o.LimitedMessages(ctx, id, afterPos, beforePos, limit, math.MaxInt)
+}
+
+// LimitedMessages is Messages with only the newest maxUnsettled of the uncommitted messages.
+func (o *MessageOps) LimitedMessages(ctx context.Context, id demes.ChatID, afterPos, beforePos uint64, limit, maxUnsettled int) ([]demes.MessageView, demes.PageHead, error) {
 	// If this device has rejoined the chat, its older messages may have no log position. They are listed at the
 	// position where it rejoined, and do not count towards the limit.
 	p, err := o.cfg.Chats.Read(ctx, id, func(r *runner.Runner, c *chat.Chat) (view.Page, error) {
-		return r.Messages.Page(c, afterPos, beforePos, limit)
+		return r.Messages.Page(c, afterPos, beforePos, limit, maxUnsettled)
 	})
 	return p.Messages, p.Head, err
 }

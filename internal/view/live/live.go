@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/demes-chat/demes"
 )
@@ -38,6 +39,8 @@ var transient = map[string]bool{"typing": true, "latency": true, "notify": true,
 type Hub struct {
 	run string // identifies this start of the program; sequence numbers count within it
 
+	wantsAll atomic.Bool // see WantsEveryMessage
+
 	mu          sync.Mutex
 	seq         uint64                  // of the last event
 	buffered    []demes.LiveEvent       // the replay buffer, oldest first
@@ -65,6 +68,9 @@ func (h *Hub) HasListeners() bool {
 	defer h.mu.Unlock()
 	return len(h.listeners) > 0
 }
+
+// WantsEveryMessage reports whether anybody has ever used Subscribe. Such a listener may resume at any time.
+func (h *Hub) WantsEveryMessage() bool { return h.wantsAll.Load() }
 
 // Publish assigns a UI event its sequence number and sends it to all listeners. A listener that is too far behind
 // is unsubscribed. The caller must not change the event afterwards.
@@ -141,6 +147,12 @@ func sizeOf(event demes.LiveEvent) int {
 // To detect a restart, a reconnecting listener also passes the runID of its previous subscription. If the hub has
 // restarted or no longer has all the events, missed is true and nothing is replayed.
 func (h *Hub) Subscribe(ctx context.Context, runID string, lastSeq uint64) (events <-chan demes.LiveEvent, missed bool) {
+	h.wantsAll.Store(true)
+	return h.Skim(ctx, runID, lastSeq)
+}
+
+// Skim is Subscribe for a listener that takes an EventReset in place of the messages of a catch-up.
+func (h *Hub) Skim(ctx context.Context, runID string, lastSeq uint64) (events <-chan demes.LiveEvent, missed bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var replay []demes.LiveEvent

@@ -1,6 +1,6 @@
 // Measures the browser app in Chromium on Linux (docs/benchmarks.md#the-browser-app):
 //
-//   DEMES_BIN=PROGRAM DEMES_SITE=FOLDER [DEMES_OLD_SITE=FOLDER] node e2e/tools/benchmark.mjs [usual] [chats] [messages]
+//   DEMES_BIN=PROGRAM DEMES_SITE=FOLDER [DEMES_OLD_SITE=FOLDER] node e2e/tools/benchmark.mjs [usual] [chats] [messages] [holiday]
 //
 // Each scene has a server, an installed member who votes, and a phone-sized browser. DEMES_OLD_SITE runs the usual scene too.
 import { writeFileSync } from 'node:fs'
@@ -18,6 +18,7 @@ import { visit } from './phoneVisit.mjs'
 const SCENES = { usual: { chats: 10, messages: 5_000 }, chats: { chats: 50, messages: 5_000 }, messages: { chats: 10, messages: 50_000 } }
 /** Below `MaxBrought` in internal/node: one person can add another to only so many chats. */
 const MAX_ADDED = 30
+const HOLIDAY_MESSAGES = 10_000
 const RETURNS = 3
 const WRITERS = 16
 const TIMEOUT_MS = 3_600_000
@@ -58,12 +59,16 @@ async function joinByLink(page, origin, chat) {
 
 const isHeld = async (chat) => (await chat.memberNamed('Ben')).held >= (await chat.call('GET', '')).position
 
-async function writeHistory(chats, count) {
+async function write(chats, count) {
   let written = 0
-  const write = async () => {
+  const writeMore = async () => {
     while (written < count) await chats[written % chats.length].call('POST', '/messages', { text: `Message ${++written}: shall we meet at the lake on Sunday?` })
   }
-  await Promise.all(Array.from({ length: WRITERS }, write))
+  await Promise.all(Array.from({ length: WRITERS }, writeMore))
+}
+
+async function writeHistory(chats, count) {
+  await write(chats, count)
   for (const chat of chats) await until('the phone has all messages', () => isHeld(chat), TIMEOUT_MS)
 }
 
@@ -123,6 +128,23 @@ async function measure(name, site, scene) {
   return { name, bytes, old: median(returns, 'old'), fresh: median(returns, 'fresh'), peakMB: median(returns, 'peakMB'), photo }
 }
 
+/** The phone returns to a chat in which HOLIDAY_MESSAGES texts were written. Prints what it costs until it has them all and is quiet. */
+async function measureHoliday(name, site) {
+  progress(`${name}: the phone misses ${HOLIDAY_MESSAGES} messages`)
+  const group = await startGroup(site)
+  await moveIn(group, { chats: 1, messages: FAMILY_MESSAGES })
+  const usual = await comeBack(group, 1)
+  await write([group.family], HOLIDAY_MESSAGES)
+  await group.family.call('POST', '/messages', { text: 'Welcome back.' })
+  await until('the mailbox has the messages', async () => (await group.family.call('GET', '')).status.can_close, TIMEOUT_MS)
+  const { newest, all, peakMB } = await visit(group.profile, async ({ page, timeUntilShown, timeUntilQuiet }) => {
+    const [shown] = await timeUntilShown(['Welcome back.'], () => page.goto(`${group.origin}/#chat=${group.id}`, { waitUntil: 'commit' }))
+    return { newest: shown, all: shown + await timeUntilQuiet() }
+  })
+  group.nodes.close()
+  console.log(`${name}: the newest text shows after ${seconds(newest, usual.fresh)}, and all is done after ${seconds(all)}; ${peakMB} MB`)
+}
+
 const seconds = (value, of) => `${value.toFixed(2)} s${of === undefined ? '' : ` (${(value / of).toFixed(2)})`}`
 
 function describe({ name, bytes, old, fresh, peakMB, photo }, base) {
@@ -131,6 +153,11 @@ function describe({ name, bytes, old, fresh, peakMB, photo }, base) {
 }
 
 const { DEMES_SITE: site, DEMES_OLD_SITE: oldSite } = process.env
+if (process.argv.includes('holiday')) {
+  if (oldSite !== undefined) await measureHoliday('holiday, old site', oldSite)
+  await measureHoliday('holiday', site)
+  process.exit()
+}
 const wanted = Object.keys(SCENES).filter((name) => process.argv.length <= 2 || process.argv.includes(name))
 console.log('| scene | until an old message | until the new one | peak | a photo leaves | its peak | first download |\n|---|--:|--:|--:|--:|--:|--:|')
 const old = oldSite === undefined ? undefined : await measure('usual, old site', oldSite, SCENES.usual)

@@ -84,6 +84,12 @@ function toolsFor(page, meter) {
       await work()
       return meter.seconds(true) - before
     },
+    /** Returns the processor time until the page has nothing more to do, in s. */
+    async timeUntilQuiet() {
+      const before = meter.seconds()
+      await meter.awaitQuiet()
+      return meter.seconds() - before
+    },
     /** Returns the processor time from `load` until each text is in the chat, in s. */
     async timeUntilShown(texts, load) {
       const waiting = new Map()

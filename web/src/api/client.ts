@@ -23,12 +23,7 @@ import type {
 /** For requests that take longer: a passphrase is slow on purpose, and the node gives a search or clearing a history 30 s. */
 const SLOW_TIMEOUT_MS = 45_000
 
-export interface PageRange {
-  since?: Date
-  after?: number
-  before?: number
-  limit: number
-}
+export type PageRange = Omit<NonNullable<Query<'get', '/chats/{chat}/messages'>>, 'since'> & { since?: Date; limit: number }
 
 export class Api {
   readonly #transport: Transport
@@ -297,10 +292,9 @@ export class Api {
     this.#send('delete', '/chats/{chat}/members/{device}', { path: { chat, device }, query })
 
   messages = async (chat: string, range: PageRange): Promise<MessagePage> => {
-    const { limit, since, after, before } = range
     const page = await this.#send('get', '/chats/{chat}/messages', {
       path: { chat },
-      query: { limit, since: since?.toISOString(), after, before },
+      query: { ...range, since: range.since?.toISOString() },
     })
     return { ...page, messages: page.messages ?? [] }
   }
@@ -312,7 +306,7 @@ export class Api {
 
   /** Subscribes to live events. They start after `from`, or now. */
   live(from: { run: string; seq: number } | null, listener: LiveListener<LiveEvent>): () => void {
-    const query = encodeQuery({ since: from?.seq, run: from?.run, brief: true } satisfies Query<'get', '/live'>)
+    const query = encodeQuery({ since: from?.seq, run: from?.run, brief: true, skim: true } satisfies Query<'get', '/live'>)
     const expand = eventExpander()
     return this.#transport.live(query, { opened: () => listener.opened(), event: (event) => listener.event(expand(event)), closed: () => listener.closed() })
   }

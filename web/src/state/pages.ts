@@ -2,14 +2,14 @@
 import type { Api } from '../api/client'
 import { firstPosition, lastPosition } from './messages'
 import { findGap } from './room'
-import { PAGE_LIMIT, type PageWhere, type Room, unreadOf } from './state'
+import { PAGE_LIMIT, type PageWhere, type Room, unreadOf, WINDOW_LIMIT } from './state'
 import type { Store } from './store'
 
 /** How many messages to load before the one that is asked for. */
 const CONTEXT = 20
 
 function rangeOf(room: Room, where: PageWhere, around: number) {
-  if (where === 'latest') return { after: Math.max(0, room.chat.position - PAGE_LIMIT), limit: 2 * PAGE_LIMIT }
+  if (where === 'latest') return { after: Math.max(0, room.chat.position - PAGE_LIMIT), limit: 2 * PAGE_LIMIT, unsettled: WINDOW_LIMIT + 1 } // no more fit the window
   if (where === 'around') return { after: Math.max(0, around - CONTEXT), limit: 2 * PAGE_LIMIT }
   if (where === 'newer') return { after: lastPosition(room.messages) ?? 0, limit: PAGE_LIMIT }
   const first = firstPosition(room.messages) ?? room.chat.position + 1
