@@ -64,7 +64,7 @@ func TestABrowserVotesOnlyWhileNoInstalledDeviceCan(t *testing.T) {
 				t.Errorf("%s sees that %v use a browser", p.Name, got)
 			}
 		}
-		if can := web.Describe().Capabilities; len(can) != 1 || can[0] != demes.CanCall || !slices.Contains(ann.Describe().Capabilities, demes.CanCall) {
+		if can := web.Describe().Capabilities; !slices.Equal(can, []demes.Capability{demes.CanCall, demes.CanImport}) || !slices.Contains(ann.Describe().Capabilities, demes.CanCall) {
 			t.Errorf("the browser can %v, and the installed node %v", web.Describe().Capabilities, ann.Describe().Capabilities)
 		}
 	})
