@@ -71,13 +71,33 @@ func TestTheModuleLacksWhatABrowserDoesItself(t *testing.T) {
 	for _, forbidden := range []string{
 		"github.com/ncruces/", "crypto/tls.(*Conn).Handshake", "net/http.(*Transport).RoundTrip", "net/http.(*http2ClientConn).",
 		"golang.org/x/text/encoding/japanese.", "github.com/pion/webrtc/", "github.com/quic-go/", "github.com/miekg/dns",
-		"github.com/decred/dcrd/dcrec/secp256k1/v4.compressedBytePoints",
 	} {
 		for edge := range strings.Lines(string(edges)) {
 			if strings.Contains(edge, "-> "+forbidden) && !sharedData.MatchString(edge) {
 				t.Errorf("the module has %s", strings.TrimSpace(edge))
 				break
 			}
+		}
+	}
+}
+
+func TestTheModuleLacksTheUnusedTables(t *testing.T) {
+	longtest.Only(t)
+	built, err := buildProgram(t.Context(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, table := range unusedTables {
+		files := map[string]string{}
+		if err := mirrorModule(t.Context(), "", table.module, "", files); err != nil {
+			t.Fatal(err)
+		}
+		content, err := os.ReadFile(files[table.file])
+		if err != nil {
+			t.Fatal(err)
+		}
+		if middle := content[len(content)/2:][:64]; bytes.Contains(built.memory, middle) {
+			t.Errorf("the module has %s", table.file)
 		}
 	}
 }
