@@ -3,6 +3,8 @@ package transcript_test
 import (
 	"bytes"
 	"crypto/ed25519"
+	"encoding/base64"
+	"fmt"
 	"io"
 	"runtime"
 	"strings"
@@ -66,6 +68,27 @@ func TestALogThatHasChangedIsNotWritten(t *testing.T) {
 		m, err := transcript.Make(header(), log(2, 0), again)
 		if err != nil || m.WriteHTML(io.Discard) == nil {
 			t.Errorf("it is written, or: %v", err)
+		}
+	}
+}
+
+// Signatures are checked in batches, so the forged one is in a full batch, at its end, and in the rest.
+func TestAForgedSignatureIsRefusedWhereverItIs(t *testing.T) {
+	const count = 600
+	m, err := transcript.Make(header(), log(count, 0), log(count, 0))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, at := range []int{0, 511, 512, count - 1} {
+		entries := m.Entries()
+		genuine := base64.StdEncoding.EncodeToString(entries[at].Signature)
+		entries[at].Signature = entries[(at+1)%count].Signature
+		file := strings.Replace(string(m.JSON()), genuine, base64.StdEncoding.EncodeToString(entries[at].Signature), 1)
+		_, readErr := transcript.Read(m.Header, entries)
+		_, verifyErr := transcript.Verify(strings.NewReader(file))
+		want := fmt.Sprintf("entry %d: is not what its author signed", m.After.Index+uint64(at)+1)
+		if !strings.Contains(fmt.Sprint(readErr), want) || !strings.Contains(fmt.Sprint(verifyErr), want) {
+			t.Errorf("reading gives %v, and verifying %v; want %q", readErr, verifyErr, want)
 		}
 	}
 }
