@@ -102,6 +102,7 @@ var measurements = []measurement{
 
 // bench is one run: the group's Reporter, and where its data goes.
 type bench struct {
+	group.Panicker
 	name   string // of the measurement
 	binary string
 	dir    string
@@ -221,10 +222,8 @@ func (b *bench) measure(m measurement) (result string, err error) {
 			cleanup()
 		}
 		b.cleanups = nil
-		if fault, failed := recover().(failure); failed {
-			err = fault
-		}
 	}()
+	defer group.CatchFatal(&err)
 	return m.run(b), nil
 }
 
@@ -260,14 +259,5 @@ func (b *bench) must(err error) {
 	}
 }
 
-// failure carries what ended a measurement up to measure.
-type failure struct{ error }
-
-// Helper is for group.Reporter.
-func (b *bench) Helper() {}
-
 // Logf is for group.Reporter.
 func (b *bench) Logf(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
-
-// Fatalf ends the measurement.
-func (b *bench) Fatalf(format string, args ...any) { panic(failure{fmt.Errorf(format, args...)}) }

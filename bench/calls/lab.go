@@ -55,17 +55,9 @@ func (l *lab) progress(format string, args ...any) {
 // play plays a scene, and ends its processes.
 func (l *lab) play(sc scene) (err error) {
 	s := &stage{lab: l, scene: sc}
-	defer func() {
-		s.close()
-		switch stopped := recover().(type) {
-		case nil:
-		case failure:
-			err = stopped
-		default:
-			panic(stopped)
-		}
-	}()
-	s.Group = group.New(reporter{l}, l.binary, filepath.Join(l.dir, sc.name))
+	defer s.close()
+	defer group.CatchFatal(&err)
+	s.Group = group.New(reporter{lab: l}, l.binary, filepath.Join(l.dir, sc.name))
 	if sc.browsers {
 		s.prepareBrowsers()
 	}
@@ -73,15 +65,13 @@ func (l *lab) play(sc scene) (err error) {
 	return nil
 }
 
-// failure carries what ended a scene up to play.
-type failure struct{ error }
-
 // reporter is the group.Reporter of a scene.
-type reporter struct{ lab *lab }
+type reporter struct {
+	group.Panicker
+	lab *lab
+}
 
-func (reporter) Helper()                           {}
 func (r reporter) Logf(format string, args ...any) { r.lab.progress("  "+format, args...) }
-func (reporter) Fatalf(format string, args ...any) { panic(failure{fmt.Errorf(format, args...)}) }
 
 // stage is one scene while it plays.
 type stage struct {

@@ -29,21 +29,13 @@ var vocabulary = strings.Fields("the a we lake Sunday dinner garden train late s
 // scene is a profile of two members, and what was measured on it.
 type scene struct {
 	results
+	group.Panicker
 	binary, dir string
 	profiles    string // the folder for processor profiles; empty: none are taken
 	group       *group.Group
 	node        *group.Node       // the one that is measured
 	values      *strings.Replacer // fills the placeholders of a sample
 }
-
-// failure ends a scene.
-type failure struct{ error }
-
-// Helper implements group.Reporter.
-func (s *scene) Helper() {}
-
-// Fatalf implements group.Reporter.
-func (s *scene) Fatalf(format string, args ...any) { panic(failure{fmt.Errorf(format, args...)}) }
 
 // Logf implements group.Reporter.
 func (s *scene) Logf(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
@@ -60,15 +52,7 @@ func (s *scene) run(parent string, scale int, seed uint64) (err error) {
 	}
 	s.group = group.New(s, s.binary, s.dir)
 	defer s.group.Close()
-	defer func() {
-		switch fault := recover().(type) {
-		case nil:
-		case failure:
-			err = fault
-		default:
-			panic(fault)
-		}
-	}()
+	defer group.CatchFatal(&err)
 	s.Logf("writing %d messages in %d chats", scale*usualMessages, scale*usualChats)
 	s.fill(scale, seed)
 	s.Logf("timing routes and commands")
