@@ -3,7 +3,6 @@ package sweep
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -88,8 +87,11 @@ func (s *scene) timeUntilRest(step string, n *group.Node) time.Duration {
 	}
 	s.group.Until(20*group.WaitTimeout, n.Name+" to have the first message", func() error {
 		page, err := n.API().Messages(context.Background(), s.group.Chat, "before=2")
-		if err != nil || len(page.Messages) == 0 || page.Messages[0].Text == "" && page.Messages[0].Poll == nil {
-			return fmt.Errorf("it has %d: %v", len(page.Messages), err)
+		if err != nil {
+			return err
+		}
+		if !slices.ContainsFunc(page.Messages, func(m demes.MessageView) bool { return m.Text != "" }) {
+			return errors.New("it has no text yet")
 		}
 		return nil
 	})

@@ -107,7 +107,8 @@ func checkMailboxConsent(settings demes.NetworkSettings, list task.ChatList) []c
 		isRestored := chat.Problem != nil && chat.Problem.Code == demes.CodeRestored // its view names no mailbox yet
 		usesPublicRelays := chat.Mailbox && !chat.OwnMailbox
 		hasServer := slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Server != nil })
-		return isRestored && !hasServer || usesPublicRelays && chat.Phase == demes.PhaseLive
+		mayReturnByRelay := isRestored && !hasServer
+		return mayReturnByRelay || usesPublicRelays && chat.Phase == demes.PhaseLive
 	}
 	canReturnByMail := func(join demes.JoinView) bool { return join.Mailbox && !join.OwnMailbox }
 	isNeeded := slices.ContainsFunc(list.Chats, mayNeedMailbox) || slices.ContainsFunc(list.Returning, canReturnByMail)

@@ -117,7 +117,8 @@ func (o *SearchOps) chatsOf(id demes.ChatID) ([]*runner.Runner, error) {
 // skipped, so that it does not hide the results of the others.
 func (o *SearchOps) readOrSkip[T any](ctx context.Context, r *runner.Runner, asked demes.ChatID, read func(*runner.Runner, *chat.Chat) (T, error)) (T, error) {
 	got, err := o.cfg.Chats.Read(ctx, r.ID, read)
-	if err != nil && asked.IsZero() && (r.IsStopped() || runner.IsUnknownChat(err)) {
+	isGone := r.IsStopped() || runner.IsUnknownChat(err)
+	if err != nil && asked.IsZero() && isGone {
 		return got, nil
 	}
 	return got, err

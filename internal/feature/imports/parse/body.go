@@ -139,7 +139,8 @@ func (d *dialect) readIPhoneFile(e *entry, r record) bool {
 	}
 	caption, ownWords := trim(e.Text[:max(at, 0)]), trim(e.Text[max(at, 0):])
 	isShort := !strings.ContainsAny(ownWords, "\n:") && len(strings.Fields(ownWords)) <= maxOmittedWords
-	isMarked := isMarkedRecord && at >= 0 && !isPhrase(d.deleted, ownWords) && !isAdminDeletion(ownWords)
+	isDeletion := isPhrase(d.deleted, ownWords) || isAdminDeletion(ownWords)
+	isMarked := isMarkedRecord && at >= 0 && !isDeletion
 	isOwn := isMarked && isShort && ownWords != ""
 	if isOwn || omittedInEnglish.MatchString(ownWords) {
 		e.Missing, e.Text = true, caption
