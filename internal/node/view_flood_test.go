@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/view/live"
 )
@@ -41,7 +42,12 @@ func TestAFloodIsPublishedOnlyToPrograms(t *testing.T) {
 			if from == 500 { // more than a notification counts come after it
 				r.replyTo = &demes.EventID{Device: r.cfg.Me.Device, Seq: 1}
 			}
-			r.feed.Publish(r.chat, r.settle(texts...))
+			out := r.settle(texts...)
+			r.feed.Publish(r.chat, out)
+			if from == 1_500 { // a later message changes, and overtakes the skipped reply
+				changed := session.Notice{Kind: session.NoticeMessage, Event: out.Batch.Settled[0].Event.ID}
+				r.feed.Publish(r.chat, &session.Output{Notices: []session.Notice{changed}})
+			}
 			r.replyTo = nil
 			r.now.Mono += 100
 			hear()

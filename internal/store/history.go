@@ -133,7 +133,10 @@ func (s *Store) readChat(doing string, id demes.ChatID, query func(c *conn, numb
 		if err != nil || !ok {
 			return err
 		}
-		return wrap("chat "+id.Short(), query(c, number))
+		if err := query(c, number); err != nil {
+			return wrap("chat "+id.Short(), err)
+		}
+		return nil
 	})
 }
 

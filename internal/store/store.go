@@ -31,7 +31,7 @@
 // (spec/README.md).
 //
 // The package is independent of the protocol: Raft entries, records and values are opaque bytes, and events are
-// decoded by wire.ReadEventAllowDropped.
+// decoded by wire.ReadStoredEvent.
 package store
 
 import (

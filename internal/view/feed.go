@@ -115,7 +115,7 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 				f.publishMessage(c, notice.Event, settled)
 			}
 		case session.NoticeSettled:
-			f.publishSettled(c, notice.Ids, settled)
+			f.publishSettled(c, notice, settled)
 		case session.NoticeMembers:
 			f.pending.members = true
 			f.scheduleUpdate()
@@ -206,7 +206,7 @@ func (f *Feed) ShowNew(c *chat.Chat, out *session.Output) {
 			return false
 		}
 		if e := arrived(n); e != nil && isFlood {
-			f.skip(c, n.Event, &journal.Entry{Event: e})
+			f.skip(c, journal.Entry{Event: e})
 			return true
 		}
 		view, known := f.messages.pending(c, n.Event)
@@ -242,45 +242,38 @@ func (f *Feed) publishViews(c *chat.Chat, views ...demes.MessageView) {
 	}
 }
 
-// publishSettled sends the committed messages with the given IDs to the UI, in batches. It takes each message from
-// the given map of newly committed log entries if it is there, and otherwise reads it from the store.
-func (f *Feed) publishSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.EventID]*journal.Entry) {
-	isFlood := f.countArrivals(len(ids))
-	for len(ids) > 0 {
-		n := min(len(ids), maxEventMessages)
-		views := make([]demes.MessageView, 0, n)
-		for _, id := range ids[:n] {
-			if view, isShown := f.settledView(c, id, settled[id], isFlood && id.Device != f.cfg.Me.Device); isShown {
+// publishSettled sends the committed messages of a notice to the UI, in batches. It takes each message from the given
+// map of newly committed log entries if it is there, and otherwise reads it from the store.
+func (f *Feed) publishSettled(c *chat.Chat, n session.Notice, settled map[demes.EventID]*journal.Entry) {
+	isFlood := f.countArrivals(len(n.Ids))
+	var views []demes.MessageView
+	for i, id := range n.Ids {
+		entry := settled[id]
+		if entry != nil {
+			f.all.settled.Add(1)
+			f.prefs.recordSettled(c, *entry)
+		}
+		isSkipped := isFlood && id.Device != f.cfg.Me.Device
+		switch {
+		case isSkipped && n.Opened != nil:
+			f.skip(c, n.Opened[i])
+		case isSkipped && entry != nil:
+			f.skip(c, *entry)
+		case entry != nil:
+			views = append(views, f.messages.view(c, *entry))
+		default:
+			if view, known := f.find(c, id); known && !isCleared(c, view) {
 				views = append(views, view)
 			}
 		}
-		if len(views) > 0 {
-			f.send(c, demes.LiveEvent{Type: string(session.NoticeSettled), Messages: views})
-			f.notify(c, views)
-			f.clearSentDraft(c, views)
-			f.prefs.published = []byte{} // the UI counts unread messages itself until it receives the preferences again
-			f.scheduleUpdate()
-		}
-		ids = ids[n:]
 	}
-}
-
-// settledView returns the view of a committed message, unless it is skipped, unknown or cleared. entry is nil if the
-// message was committed earlier.
-func (f *Feed) settledView(c *chat.Chat, id demes.EventID, entry *journal.Entry, isSkipped bool) (view demes.MessageView, isShown bool) {
-	if entry != nil {
-		f.all.settled.Add(1)
-		f.prefs.recordSettled(c, *entry)
+	for part := range slices.Chunk(views, maxEventMessages) {
+		f.send(c, demes.LiveEvent{Type: string(session.NoticeSettled), Messages: part})
+		f.notify(c, part)
+		f.clearSentDraft(c, part)
+		f.prefs.published = []byte{} // the UI counts unread messages itself until it receives the preferences again
+		f.scheduleUpdate()
 	}
-	switch {
-	case isSkipped:
-		f.skip(c, id, entry)
-		return view, false
-	case entry != nil:
-		return f.messages.view(c, *entry), true
-	}
-	view, known := f.find(c, id)
-	return view, known && !isCleared(c, view)
 }
 
 // publishChanges sends the UI the chat's new system messages, such as a member joining or leaving, which it takes
@@ -342,7 +335,8 @@ func (f *Feed) Update(c *chat.Chat) {
 		return
 	}
 	defer f.refreshNotification(c)
-	f.showSkipped(c)
+	f.notifyOfSkipped(c)
+	f.reloadAfterSkipped()
 	f.releaseHeld(c)
 	f.refreshSuccessor(c)
 	now := f.cfg.Now().Mono

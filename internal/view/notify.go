@@ -189,6 +189,8 @@ type notified struct {
 	upTo, line uint64
 	resumed    time.Time
 	greeted    bool // the chat has had a message
+
+	overtaken map[demes.EventID]bool // were new when they arrived, and stay so although later ones have notified
 }
 
 // Resume initializes notification state after a restart: the user counts as already notified of every existing
@@ -227,6 +229,11 @@ func (n *notified) markNotified(id string) bool {
 	return true
 }
 
+// has reports whether the user was notified of a message since the start.
+func (n *notified) has(id demes.EventID) bool {
+	return id.Seq <= n.earlier[id.Device] || n.known[id.String()]
+}
+
 // isOld reports whether the message at the given log position is too far behind the newest position seen so far to
 // trigger a notification. A nil position is never old. logID identifies the log that the position refers to.
 func (n *notified) isOld(logID uint64, position *uint64) bool {
@@ -254,6 +261,7 @@ func (d *chatPrefs) claimNotification(c *chat.Chat, m demes.MessageView) bool {
 	n := &d.notified
 	id := parseValidEventID(m.ID)
 	old := n.isOld(c.Facts().State().Head.Line, m.Position) || id.Seq <= n.earlier[id.Device]
+	old = old && !n.overtaken[id]
 	editedSince := m.EditedAt != nil && m.EditedAt.After(n.resumed)
 	mayAddMention := !old || editedSince
 	newMention := mayAddMention && d.mentions(c, m) && n.markNotified("@"+m.ID)

@@ -118,6 +118,9 @@ func (d *chatPrefs) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled
 func (d *chatPrefs) loadUnread(c *chat.Chat, v *demes.ChatView) error {
 	u, read, filling := &d.unread, max(c.Outbox().ReadMarks().Read(), v.Cleared), v.History != nil
 	scope := scanScopeOf(c)
+	if filling && u.filling {
+		scope.First = u.scope.First // a history is counted when it is complete, not after each of its parts
+	}
 	chatChanged := u.scope != scope || u.filling != filling || u.phase != v.Phase
 	if u.read != read || chatChanged {
 		*u = unread{read: read, at: read, scope: scope, filling: filling, phase: v.Phase}

@@ -7,7 +7,7 @@ import "github.com/demes-chat/demes"
 
 // ReadEventAllowDropped reads an event without checking its signature, and accepts it even if its payload was
 // dropped after deletion or expiry.
-func ReadEventAllowDropped(e *Event) (*demes.Event, error) { return readEvent(e, true) }
+func ReadEventAllowDropped(e *Event) (*demes.Event, error) { return readEvent(e, mayBeDropped) }
 
 // IsDropped reports whether an event lacks the payload that its author has signed.
 func IsDropped(e *demes.Event) bool {

@@ -208,9 +208,21 @@ func CheckSignatures(events []*demes.Event, parallel func(n int, f func(int))) (
 
 // ReadEvent reads an event without checking its signature. Use it for events that this
 // device has checked before.
-func ReadEvent(e *Event) (*demes.Event, error) { return readEvent(e, false) }
+func ReadEvent(e *Event) (*demes.Event, error) { return readEvent(e, neverDropped) }
 
-func readEvent(e *Event, mayBeDropped bool) (*demes.Event, error) {
+// ReadStoredEvent reads an event that this device has checked and stored under a checksum. It hashes only the body.
+func ReadStoredEvent(e *Event) (*demes.Event, error) { return readEvent(e, unchecked) }
+
+// payloadCheck says which payloads readEvent compares with the signed hash.
+type payloadCheck int
+
+const (
+	neverDropped payloadCheck = iota
+	mayBeDropped
+	unchecked
+)
+
+func readEvent(e *Event, check payloadCheck) (*demes.Event, error) {
 	if len(e.GetBody()) > demes.MaxEventBody {
 		return nil, fmt.Errorf("event body of %d bytes: %w", len(e.GetBody()), ErrTooLarge)
 	}
@@ -230,8 +242,8 @@ func readEvent(e *Event, mayBeDropped bool) (*demes.Event, error) {
 	if len(event.Payload) > payloadLimit(event) {
 		return nil, fmt.Errorf("payload of %d bytes: %w", len(event.Payload), ErrTooLarge)
 	}
-	dropped := mayBeDropped && len(event.Payload) == 0 && event.Kind.HasContent()
-	if !dropped && demes.Sum(event.Payload) != HashOf(body.GetPayloadHash()) {
+	dropped := check == mayBeDropped && len(event.Payload) == 0 && event.Kind.HasContent()
+	if check != unchecked && !dropped && demes.Sum(event.Payload) != HashOf(body.GetPayloadHash()) {
 		return nil, fmt.Errorf("payload of %s is not the signed one: %w", event.ID, ErrMalformed)
 	}
 	return event, nil

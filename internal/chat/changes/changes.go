@@ -323,8 +323,9 @@ func (c *Changes) membersAt(index uint64) *memberlog.Snapshot {
 // PositionAt returns the position (ordinal among the chat's messages) of the last message at or below a log index.
 func (c *Changes) PositionAt(index uint64) uint64 {
 	next := func(e journal.Entry) bool { return e.Index > index && e.Position != 0 }
+	const maxBytes = 4 << 10 // one of the next entries is usually a message
 	for from := index + 1; from <= c.facts.Log().Durable(); {
-		entries, err := c.facts.Store().Settled(c.facts.ChatID(), from, wire.MaxBatch)
+		entries, err := c.facts.Store().Settled(c.facts.ChatID(), from, maxBytes)
 		if err != nil || len(entries) == 0 {
 			break
 		}

@@ -116,8 +116,9 @@ func (c *Contents) storedAmends(target demes.EventID) (out []journal.Content) {
 
 // batchedTombstone returns the tombstone that the current write batch has for an event, or nil.
 func (c *Contents) batchedTombstone(id demes.EventID) []byte {
-	for _, content := range slices.Backward(c.out.Batch().Contents) {
-		if IsGone(content.Plain) && content.Event == id {
+	contents := c.out.Batch().Contents
+	for i := len(contents) - 1; i >= 0; i-- { // it runs for each content of a catch-up, so it copies none
+		if content := &contents[i]; content.Event.Seq == id.Seq && content.Event == id && IsGone(content.Plain) {
 			return content.Plain
 		}
 	}

@@ -268,7 +268,7 @@ func (fr *Fetcher) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 	if err != nil {
 		return fmt.Errorf("read events of revealed contents: %w", err)
 	}
-	var ids []demes.EventID
+	var opened []journal.Entry
 	for i := range entries {
 		entry := &entries[i]
 		if entry.Index > min(m.GetTo(), fr.noKeys.To) {
@@ -279,19 +279,19 @@ func (fr *Fetcher) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 		if hasContent && e.Plain == nil {
 			if mark := fr.contents.tombstoneFor(entry, shown[e.ID]); mark != nil {
 				fr.contents.eraseEvent(e, mark)
-				ids = append(ids, e.ID)
+				opened = append(opened, *entry)
 				continue
 			}
 			plain := shown[e.ID]
 			if len(plain) <= 1 {
-				fr.markUnavailable(from, Span{entry.Index, fr.lacksUpTo(entries[i:], shown, m.GetTo())}, ids)
+				fr.markUnavailable(from, Span{entry.Index, fr.lacksUpTo(entries[i:], shown, m.GetTo())}, opened)
 				if isCredibleTombstone(e, plain) {
 					fr.claimedTombstone = plain
 				}
 				return nil
 			}
 			if _, err := wire.OpenContent(e, plain); !wire.IsStorable(err) {
-				fr.markUnavailable(from, Span{entry.Index, entry.Index}, ids)
+				fr.markUnavailable(from, Span{entry.Index, entry.Index}, opened)
 				return fmt.Errorf("%s revealed a wrong content of %s: %w", from.Short(), e.ID, err)
 			}
 			if !fr.roster.IsMine(from) { // the user's other device has it from before any block
@@ -300,11 +300,11 @@ func (fr *Fetcher) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 			fr.keys.ConsumeKey(e.Payload)
 			fr.contents.Save(e, plain)
 			fr.contents.settleLate(entry)
-			ids = append(ids, e.ID)
+			opened = append(opened, *entry)
 		}
 	}
 	fr.skipNoKeys(min(m.GetTo(), fr.noKeys.To))
-	fr.notifyOpened(ids)
+	fr.notifyOpened(opened)
 	return nil
 }
 
@@ -328,8 +328,8 @@ func (fr *Fetcher) lacksUpTo(entries []journal.Entry, shown map[demes.EventID][]
 // markUnavailable records that a member lacks the plaintext of the given log range, so that the next request goes
 // to another member.
 //
-// The IDs name the messages that the member did supply; the UI is notified of them.
-func (fr *Fetcher) markUnavailable(from demes.DeviceID, lacks Span, ids []demes.EventID) {
+// opened holds the messages that the member did supply; the UI is notified of them.
+func (fr *Fetcher) markUnavailable(from demes.DeviceID, lacks Span, opened []journal.Entry) {
 	if lacks.From > fr.noKeys.From {
 		fr.skipNoKeys(lacks.From - 1)
 	}
@@ -338,17 +338,17 @@ func (fr *Fetcher) markUnavailable(from demes.DeviceID, lacks Span, ids []demes.
 	}
 	fr.lackedTo = min(fr.lackedTo, lacks.To)
 	fr.unavailable[from], fr.requestedAt = true, 0
-	fr.notifyOpened(ids)
+	fr.notifyOpened(opened)
 }
 
-// notifyOpened notifies the UI that the given messages have become readable. Unless ids is empty, it also resets
+// notifyOpened notifies the UI that the given messages have become readable. Unless there are none, it also resets
 // the backoff for plaintext requests.
-func (fr *Fetcher) notifyOpened(ids []demes.EventID) {
-	if len(ids) > 0 {
+func (fr *Fetcher) notifyOpened(opened []journal.Entry) {
+	if len(opened) > 0 {
 		fr.retries = 0
-		fr.supplied += len(ids)
-		fr.out.Notify(session.Notice{Kind: session.NoticeSettled, Ids: ids})
+		fr.supplied += len(opened)
 	}
+	fr.out.NotifyOpened(opened)
 	fr.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 

@@ -100,12 +100,12 @@ func (fr *Fetcher) StoreSupplied(from demes.DeviceID, supplied []*wire.Content) 
 	}
 	rank := func(entry journal.Entry) uint64 { return cmp.Or(entry.Index, math.MaxUint64) }
 	slices.SortStableFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(rank(a), rank(b)) })
-	var settled []demes.EventID
+	var settled []journal.Entry
 	for _, entry := range entries {
 		if id := entry.Event.ID; !fr.storeSuppliedEntry(from, &entry, plains[id]) {
 			delete(plains, id)
 		} else if entry.Index != 0 {
-			settled = append(settled, id)
+			settled = append(settled, entry)
 		}
 	}
 	fr.skipSupplied(plains)

@@ -1,7 +1,6 @@
 package contents
 
 import (
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -54,7 +53,7 @@ func (c *Contents) openNextBatch() (more bool) {
 	if err != nil {
 		return false
 	}
-	var ids []demes.EventID
+	var opened []journal.Entry
 	next := uint64(0)
 	for i := range entries {
 		entry := &entries[i]
@@ -75,13 +74,11 @@ func (c *Contents) openNextBatch() (more bool) {
 			continue
 		}
 		c.settleLate(entry)
-		ids = append(ids, entry.Event.ID)
+		opened = append(opened, *entry)
 	}
-	if len(ids) > 0 {
-		c.out.Notify(session.Notice{Kind: session.NoticeSettled, Ids: ids})
-	}
+	c.out.NotifyOpened(opened)
 	if next == 0 && len(entries) > 0 && entries[len(entries)-1].Index < c.facts.State().Head.Index {
-		next, more = entries[len(entries)-1].Index+1, len(ids) == 0
+		next, more = entries[len(entries)-1].Index+1, len(opened) == 0
 		c.newKeys = true
 	}
 	c.waitingFrom = next

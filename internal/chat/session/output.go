@@ -69,6 +69,8 @@ type Notice struct {
 	// Changes holds the new system messages, for NoticeChanges. If it is empty, any of them may have been added or
 	// removed.
 	Changes []demes.ChangeView
+	// Opened holds the entries of Ids, if they settled earlier and have only now become readable.
+	Opened []journal.Entry
 }
 
 // NoticeKind identifies what a Notice is about.
@@ -143,12 +145,24 @@ func (t *Turn) MakeStrict() { t.output.Strict = true }
 // notification is already queued, id is added to it.
 func (t *Turn) NotifySettled(id demes.EventID) {
 	for i := range t.output.Notices {
-		if n := &t.output.Notices[i]; n.Kind == NoticeSettled {
+		if n := &t.output.Notices[i]; n.Kind == NoticeSettled && n.Opened == nil {
 			n.Ids = append(n.Ids, id)
 			return
 		}
 	}
 	t.Notify(Notice{Kind: NoticeSettled, Ids: []demes.EventID{id}})
+}
+
+// NotifyOpened queues a UI notification that the given settled messages have become readable, unless there are none.
+func (t *Turn) NotifyOpened(entries []journal.Entry) {
+	if len(entries) == 0 {
+		return
+	}
+	n := Notice{Kind: NoticeSettled, Opened: entries}
+	for _, entry := range entries {
+		n.Ids = append(n.Ids, entry.Event.ID)
+	}
+	t.Notify(n)
 }
 
 // Unsend discards the queued outgoing frames that match the predicate.
