@@ -58,6 +58,8 @@ func (s *scene) run(parent string, scale int, seed uint64) (err error) {
 	s.Logf("timing routes and commands")
 	s.sweepRoutes()
 	s.sweepCommands()
+	s.Logf("timing the page")
+	s.sweepPage()
 	s.Logf("timing the large steps")
 	s.sweepSteps()
 	return nil
@@ -69,6 +71,7 @@ func (s *scene) fill(scale int, seed uint64) {
 	g.Open(2)
 	g.Start()
 	s.node = g.Nodes[0]
+	s.node.Must("PATCH", "/chats/"+g.Chat, map[string]any{"title": "Family"}, nil)
 	chats := []string{g.Chat}
 	for len(chats) < scale*usualChats {
 		chats = append(chats, g.Another(fmt.Sprint("Group ", len(chats))))

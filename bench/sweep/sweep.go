@@ -1,4 +1,4 @@
-// Package sweep times every route and command on a usual profile and on one of ten times its size, and lists the worst
+// Package sweep times every route, command and main action of the page on a usual profile and on one of ten times its size, and lists the worst
 // first (docs/benchmarks.md#the-sweep). It reads the routes and commands from the program, so a new one joins by itself.
 package sweep
 
