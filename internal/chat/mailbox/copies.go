@@ -95,12 +95,8 @@ func (cc *copyCheck) recordCopyEvidence(l *letter) {
 // detectForks checks a letter (mailbox message) for forks: events that have the same ID as a local event but
 // differ from it. If this device's own events have forked, it stops the chat.
 func (cc *copyCheck) detectForks(l *letter) {
-	for _, raw := range l.Events {
-		id := wire.GuessID(raw.GetBody())
-		mine := cc.conflictingEvent(demes.Mark{Device: id.Device, Seq: id.Seq, Hash: demes.Sum(raw.GetBody())})
-		if mine == nil {
-			continue
-		}
+	for _, pair := range cc.conflictsIn(l.Events) {
+		raw, mine, id := pair.theirs, pair.mine, pair.mine.ID
 		e, err := wire.OpenEvent(raw)
 		switch {
 		case err != nil || e.ID != mine.ID || e.Chat != mine.Chat:
@@ -114,6 +110,40 @@ func (cc *copyCheck) detectForks(l *letter) {
 			cc.signals.scheduleScan(batchDelay, allEvents)
 		}
 	}
+}
+
+// conflict is an unverified event and the different local one that has its ID.
+type conflict struct {
+	theirs *wire.Event
+	mine   *demes.Event
+}
+
+// conflictsIn returns the conflicts of some events, in their order. An event names its predecessor by hash, so only the
+// last of a run that this device holds is read from the store.
+func (cc *copyCheck) conflictsIn(events []*wire.Event) (found []conflict) {
+	var named demes.Hash // the predecessor of the last event that equals a local one
+	for _, raw := range slices.Backward(events) {
+		if id := wire.GuessID(raw.GetBody()); id.Seq > cc.lastSeqOf(id.Device) {
+			continue
+		}
+		e, err := wire.ReadBody(raw.GetBody(), raw.GetSignature())
+		if err != nil {
+			continue
+		}
+		if e.Hash == named {
+			named = e.Prev
+			continue
+		}
+		switch mine := cc.findEvent(e.ID.Device, e.ID.Seq); {
+		case mine == nil:
+		case mine.Hash == e.Hash:
+			named = e.Prev
+		default:
+			found = append(found, conflict{raw, mine})
+		}
+	}
+	slices.Reverse(found)
+	return found
 }
 
 // recordCopyID stores the copyID of SetEnabled, and reports whether it signals a new copy.
