@@ -8,6 +8,32 @@ import (
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
+func TestTheMarkOfAMentionIsSteadyAboveTheLimitOfTheCount(t *testing.T) {
+	longtest.Only(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := nodetest.ForTest(t)
+		ann, bob := w.Add("Ann"), w.Add("Bob")
+		id := w.Group("Ducks", ann, bob)
+		w.Settle(id, ann.Say(id, "first"), ann, bob)
+		if err := ann.MarkRead(t.Context(), id, ann.View(id).Position); err != nil {
+			t.Fatal(err)
+		}
+		deleted := bob.Say(id, "wrong")
+		bob.Say(id, "look, @Ann")
+		sayMany(w, bob, id, 2000)
+		if err := bob.DeleteMessage(t.Context(), id, deleted); err != nil { // so a second page of messages is counted
+			t.Fatal(err)
+		}
+		w.Settle(id, bob.Say(id, "last"), ann, bob)
+		for range 20 {
+			w.Settle(id, bob.Say(id, "one more"), ann, bob)
+			if desk := ann.View(id).Desk; !desk.Mentioned || desk.Unread != 1000 {
+				t.Fatalf("%d messages are unread, and the mention is marked: %v", desk.Unread, desk.Mentioned)
+			}
+		}
+	})
+}
+
 // TestAChatThatWasNeverReadCountsItsOldestMessages has a whole page of messages that do not count follow an unread one.
 func TestAChatThatWasNeverReadCountsItsOldestMessages(t *testing.T) {
 	longtest.Only(t)

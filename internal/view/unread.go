@@ -98,8 +98,8 @@ func (d *chatPrefs) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled
 	err = d.loadUnread(c, v)
 	deleted := c.Views().Provisional().Deleted
 	for id := range d.unread.ids {
-		if !deleted[id] && !c.Outbox().ReadMarks().HasReadAhead(id) && all < maxUnread {
-			all, mentioned = all+1, mentioned || d.unread.mentions[id]
+		if !deleted[id] && !c.Outbox().ReadMarks().HasReadAhead(id) {
+			all, mentioned = min(all+1, maxUnread), mentioned || d.unread.mentions[id]
 		}
 	}
 	for _, log := range c.Facts().Pending().Logs {

@@ -2,6 +2,7 @@ package static
 
 import (
 	"bytes"
+	"compress/gzip"
 	"maps"
 	"path"
 	"slices"
@@ -16,7 +17,7 @@ var compressible = []string{".wasm", ".bin", ".js", ".css", ".json", ".txt", ".h
 // Precompressed returns the site with NAME.br and NAME.gz beside each file that gains by it, for hosts that serve those
 // in its place. It takes about five minutes of processor time.
 func (f Files) Precompressed() Files {
-	byEnding := map[string]func([]byte) []byte{".br": compressWithBrotli, ".gz": compress}
+	byEnding := map[string]func([]byte) []byte{".br": compressWithBrotli, ".gz": compressWithGzip}
 	var (
 		all  = maps.Clone(f)
 		mu   sync.Mutex
@@ -40,6 +41,8 @@ func (f Files) Precompressed() Files {
 	all[SumsFile] = all.sums()
 	return all
 }
+
+func compressWithGzip(content []byte) []byte { return compress(content, gzip.BestCompression) }
 
 func compressWithBrotli(content []byte) []byte {
 	const largestWindow = 24

@@ -22,7 +22,7 @@ var mediaTypes = map[string]string{
 func (f Files) Handler() http.Handler {
 	compressed := map[string]func() []byte{}
 	for name, content := range f {
-		compressed[name] = sync.OnceValue(func() []byte { return compress(content) })
+		compressed[name] = sync.OnceValue(func() []byte { return compress(content, gzip.DefaultCompression) })
 	}
 	hashes := f.hashes()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -50,10 +50,10 @@ func (f Files) Handler() http.Handler {
 	})
 }
 
-func compress(content []byte) []byte {
+func compress(content []byte, level int) []byte {
 	var out bytes.Buffer
-	zip := gzip.NewWriter(&out)
-	_, _ = zip.Write(content) // a buffer never fails
+	zip, _ := gzip.NewWriterLevel(&out, level) // the level is valid
+	_, _ = zip.Write(content)                  // a buffer never fails
 	_ = zip.Close()
 	return out.Bytes()
 }
