@@ -31,7 +31,7 @@ import (
 	"github.com/demes-chat/demes/internal/porttest"
 )
 
-// proxies wrap the lines of docs/remote.md in what that page leaves to its reader. They listen
+// proxies wrap the lines of docs/server.md in what that page leaves to its reader. They listen
 // on loopback only, and fetch no certificate.
 var proxies = []struct {
 	command, begins string
@@ -98,9 +98,9 @@ func TestThePageWorksBehindTheDocumentedProxies(t *testing.T) {
 	}
 }
 
-// documented returns the block of docs/remote.md that begins with some text.
+// documented returns the block of docs/server.md that begins with some text.
 func documented(t *testing.T, begins string) string {
-	page, err := os.ReadFile("../docs/remote.md")
+	page, err := os.ReadFile("../docs/server.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func documented(t *testing.T, begins string) string {
 			return block
 		}
 	}
-	t.Fatalf("docs/remote.md has no block that begins with %q", begins)
+	t.Fatalf("docs/server.md has no block that begins with %q", begins)
 	return ""
 }
 

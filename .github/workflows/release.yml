@@ -149,7 +149,7 @@ jobs:
           [How to install it]($page/docs/install.md) · [What is new]($page/CHANGELOG.md)
           EOF
 
-  pages: # publishes the browser app: see docs/browser.md
+  pages: # publishes the browser app: see docs/server.md#the-browser-app
     needs: publish
     if: vars.DEMES_WEB_APP != '' && needs.publish.outputs.latest == 'true' # an older release would refuse the newer one's profiles
     runs-on: ubuntu-24.04

@@ -33,7 +33,7 @@ func phoneCommand(p *program) *cobra.Command {
 		Long: `Run the node of the Android app. The app starts this command, and they exchange
 lines on standard input and output: networks, screen and battery one way, the
 page's address and notifications the other. The node sleeps while the page is
-hidden, and stops when the input ends. docs/android.md lists the lines.`,
+hidden, and stops when the input ends. android/README.md lists the lines.`,
 		Args: cmdline.Needs(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := flags.check(); err != nil {

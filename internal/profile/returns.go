@@ -32,7 +32,7 @@ type Return struct {
 	Contacts []ReturnContact `json:"contacts"`
 	// Offered is set if only another person claims that the account is in this chat (spec/members.md#revocations).
 	Offered bool `json:"offered,omitempty"`
-	// Relays and ReturnKey locate the chat's return box, if it has a mailbox (spec/members.md#returning-by-mail).
+	// Relays and ReturnKey locate the chat's return box, if it has a mailbox (spec/mail.md#returning-by-mail).
 	Relays    []string `json:"relays,omitempty"`
 	ReturnKey []byte   `json:"return_key,omitempty"`
 	Server    []byte   `json:"server,omitempty"` // the keeper that wakes a returning browser

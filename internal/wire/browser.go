@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// BrowserAddress is the only address of a device that runs in a browser (spec/members.md#browsers). It cannot be
+// BrowserAddress is the only address of a device that runs in a browser (spec/mail.md#browsers). It cannot be
 // dialled.
 const BrowserAddress = "/browser"
 

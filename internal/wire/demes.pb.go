@@ -13130,7 +13130,7 @@ func (x *Acceptance) GetInviteKey() []byte {
 	return nil
 }
 
-// A letter that says nothing of what its sender has (spec/members.md#slips).
+// A letter that says nothing of what its sender has (spec/mail.md#slips).
 type Slip struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	WrittenMs int64                  `protobuf:"varint,1,opt,name=written_ms,json=writtenMs,proto3" json:"written_ms,omitempty"`
@@ -13704,7 +13704,7 @@ func (x *VoterState) GetRounds() uint32 {
 	return 0
 }
 
-// Dispatch carries a frame to one device, inside a letter (spec/members.md#dispatches).
+// Dispatch carries a frame to one device, inside a letter (spec/mail.md#dispatches).
 type Dispatch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Frame         *Frame                 `protobuf:"bytes,1,opt,name=frame,proto3" json:"frame,omitempty"`                                // without chat and line
@@ -13873,7 +13873,7 @@ func (x *AccountSync) GetKey() []byte {
 	return nil
 }
 
-// FileLetter is the body of a Letter that is signed as a file letter (spec/members.md#files-in-letters).
+// FileLetter is the body of a Letter that is signed as a file letter (spec/mail.md#files-in-letters).
 type FileLetter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`

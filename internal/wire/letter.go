@@ -12,7 +12,7 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// Limits of mailboxes (spec/members.md#mailboxes).
+// Limits of mailboxes (spec/mail.md#mailboxes).
 const (
 	WeekMs      = 7 * 24 * 3_600_000
 	SecretWeeks = 3 // for which a device keeps the secret of a box
@@ -48,7 +48,7 @@ func NextSecret(secret demes.Hash) demes.Hash {
 	return demes.Sum(slices.Concat([]byte("DeMes 1 next week\x00"), secret[:]))
 }
 
-// AnnexSecret returns the secret under which a box has what is for one device alone (spec/members.md#annexes).
+// AnnexSecret returns the secret under which a box has what is for one device alone (spec/mail.md#annexes).
 func AnnexSecret(secret demes.Hash, reader demes.DeviceID) demes.Hash {
 	return demes.Sum([]byte("DeMes 1 annex\x00"), secret[:], reader[:])
 }

@@ -18,7 +18,7 @@ const (
 )
 
 // MailRoute says where a device that is not a member yet leaves its request, and whose answer it accepts
-// (spec/members.md#joining-by-mail).
+// (spec/mail.md#joining-by-mail).
 type MailRoute struct {
 	Scope    demes.ChatID // what the letters name as their chat
 	Relays   []string
@@ -118,7 +118,7 @@ func ReturnSecrets(key []byte, nowMs int64) (secrets []demes.Hash) {
 }
 
 // PersonalSecrets is like ReturnSecrets for the personal box of one device, in which the members leave what it needs
-// when it has lost track of the chat's box (spec/members.md#the-way-back).
+// when it has lost track of the chat's box (spec/mail.md#the-way-back).
 func PersonalSecrets(returnKey []byte, device demes.DeviceID, nowMs int64) []demes.Hash {
 	key := demes.Sum([]byte("DeMes 1 personal box\x00"), returnKey, device[:])
 	return ReturnSecrets(key[:], nowMs)

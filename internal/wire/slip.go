@@ -8,7 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// SealSlip signs a letter that has only a slip (spec/members.md#slips).
+// SealSlip signs a letter that has only a slip (spec/mail.md#slips).
 func SealSlip(key ed25519.PrivateKey, chat demes.ChatID, slip *Slip) []byte {
 	return SealLetter(key, &LetterBody{Chat: chat[:], Slip: slip})
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // A history proves itself only when its whole log has arrived, which by mail can take days. So its newest messages
-// come first, signed by their authors, and are set aside until then (spec/members.md#enclosures).
+// come first, signed by their authors, and are set aside until then (spec/mail.md#enclosures).
 
 // newestEntries is how many entries before a member's join are searched for them.
 const newestEntries = 200

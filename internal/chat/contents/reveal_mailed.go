@@ -12,7 +12,7 @@ import (
 )
 
 // A response through the mailbox may arrive days after its request, so it identifies events by ID and must stay
-// valid whatever has happened since (spec/members.md#enclosures).
+// valid whatever has happened since (spec/mail.md#enclosures).
 
 // MissingRefs returns the IDs of events that this device cannot decrypt, for a plaintext request. The newest
 // uncommitted events come first, then the oldest committed ones, and then the newest, because nobody may have the oldest.

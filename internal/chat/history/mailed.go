@@ -5,7 +5,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// By mail the history travels in parts (spec/members.md#enclosures).
+// By mail the history travels in parts (spec/mail.md#enclosures).
 
 // MissingUpTo returns the log index up to which this device has yet to fetch the history, or 0 if it needs none.
 func (h *History) MissingUpTo() uint64 {

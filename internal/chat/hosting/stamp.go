@@ -41,7 +41,7 @@ func (sq *Sequencer) clockStamp() int64 {
 }
 
 // holdForGuests lowers a stamp to the expiry of an invite whose guest was accepted in time. Timers run from the log
-// time, so it does not while a message with a timer is pending (spec/members.md#joining-by-mail).
+// time, so it does not while a message with a timer is pending (spec/mail.md#joining-by-mail).
 func (sq *Sequencer) holdForGuests(stamp int64) int64 {
 	hold := sq.facts.Mail().HoldMs
 	isInRange := hold >= max(sq.facts.State().LogMs, 1) && hold < stamp

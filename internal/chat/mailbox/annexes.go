@@ -6,7 +6,7 @@ import (
 )
 
 // What is for one device lies under a secret that only this device reads. The others get at most its label
-// (spec/members.md#annexes).
+// (spec/mail.md#annexes).
 
 // Annex is a signed letter for one reader. The caller posts it before the letter or slip that has it, to the same
 // relays, and reports success only for all together.

@@ -48,7 +48,7 @@ type storedAnswers struct {
 }
 
 // isOver has a row for each kind of obligation: when one is deleted, although its reader has not confirmed it
-// (spec/members.md#obligations).
+// (spec/mail.md#obligations).
 var isOver = map[inventory.Kind]func(an *answers, o *inventory.Obligation) bool{
 	inventory.Resent: isUnserved,
 	inventory.Enclosure: func(an *answers, o *inventory.Obligation) bool {

@@ -5,7 +5,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// This file keeps a wrong date from cutting a device off (spec/members.md#wrong-dates). The confirmed time is the
+// This file keeps a wrong date from cutting a device off (spec/mail.md#wrong-dates). The confirmed time is the
 // latest that does not rest on the local wall clock alone. Secrets are deleted by it.
 
 // maxClockError is how far clocks may differ without one counting as wrong, in ms.

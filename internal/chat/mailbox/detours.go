@@ -6,7 +6,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A change of the relays has to travel by mail too, although those in use may be dead (spec/members.md#the-way-back).
+// A change of the relays has to travel by mail too, although those in use may be dead (spec/mail.md#the-way-back).
 // So the relays that are to come serve as spares.
 
 // linkRelaysTTL is how long the relays of an invite link serve as spares, in ms.

@@ -7,7 +7,7 @@ import (
 )
 
 // A device requests by letter the contents that it has no keys for, and the history. The response (an enclosure)
-// is encrypted to a key that the device stores until then (spec/members.md#enclosures).
+// is encrypted to a key that the device stores until then (spec/mail.md#enclosures).
 
 const (
 	// MaxEnclosed bounds an enclosure, in bytes: about what a relay accepts at once.

@@ -7,7 +7,7 @@ import (
 )
 
 // A device that stops reading the box says so in a last slip. The others then promise it nothing, and repeat nothing
-// for it (spec/members.md#slips).
+// for it (spec/mail.md#slips).
 
 const (
 	// maxFarewells bounds the farewells of others that one letter passes on.

@@ -14,7 +14,7 @@ import (
 
 // A history travels in parts: the log upwards, because only so it proves itself, and then the contents, newest
 // first. Each part names the cursor of the next, so that any member can go on after any pause
-// (spec/members.md#enclosures).
+// (spec/mail.md#enclosures).
 
 const (
 	// dailyParts is the budget of one device in one chat, for the parts after the first.

@@ -8,7 +8,7 @@ import (
 )
 
 // A device that was away cannot tell who is still a member. So it only reads the box that a pointer names: a lead. It
-// posts its letters there once its log has reached that box, and still has the sender (spec/members.md#the-way-back).
+// posts its letters there once its log has reached that box, and still has the sender (spec/mail.md#the-way-back).
 
 // maxLeads bounds the leads, and the expulsions that wait to be judged.
 const maxLeads = 4

@@ -1,5 +1,5 @@
 // Package mailbox lets members chat who are not online together. It writes letters (encrypted messages) to a box
-// that relays store, and reads the letters of the other members (spec/members.md#mailboxes).
+// that relays store, and reads the letters of the other members (spec/mail.md#mailboxes).
 //
 // A letter contains what a keeper may send, and is verified in the same way. So a box is trusted with nothing. This
 // package only tracks what some member lacks and the box does not hold.

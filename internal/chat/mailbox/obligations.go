@@ -5,7 +5,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 )
 
-// obligations is the stored table of what this device owes to single readers (spec/members.md#obligations).
+// obligations is the stored table of what this device owes to single readers (spec/mail.md#obligations).
 //
 // Invariant: only the table's methods change its rows. Each kind is added by one part: Resent and Enclosure by
 // answers, Pointer by stragglers, Dispatch by package dispatch, and Welcome by package joinbox.

@@ -7,7 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 )
 
-// phase is the state of the mailbox on this device (spec/members.md#phases). It is derived, and never persisted.
+// phase is the state of the mailbox on this device (spec/mail.md#phases). It is derived, and never persisted.
 type phase int
 
 // The phases, in order of precedence.

@@ -8,7 +8,7 @@ import (
 )
 
 // The next run reads on from the stored positions. So one is stored as soon as the letters before it have had all their
-// effects, and no sooner (spec/members.md#positions).
+// effects, and no sooner (spec/mail.md#positions).
 
 // InvitesID is the ID of Plan.Invites.
 const InvitesID = 0

@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Each letter that this device posts or reads goes into the inventory (spec/members.md#repetition).
+// Each letter that this device posts or reads goes into the inventory (spec/mail.md#repetition).
 
 // expiryOf returns until when the relays hold a letter that was read, in Unix ms, or 0 if the letter does not count.
 // Call it before the letter's number is recorded.

@@ -15,7 +15,7 @@ import (
 )
 
 // Relays lose letters, and let them expire. So whatever a device has not confirmed is repeated, by whoever finds in
-// its inventory that the copy at the relays is running out (spec/members.md#repetition).
+// its inventory that the copy at the relays is running out (spec/mail.md#repetition).
 
 const (
 	// minLifeLeft is the time before its expiry at which a copy is replaced, in ms.

@@ -10,7 +10,7 @@ import (
 )
 
 // Each letter has a hash of the revocations that concern the chat, and the revocations themselves until every reader
-// has named the same hash (spec/members.md#letters). The caller applies those of others before it calls Step.
+// has named the same hash (spec/mail.md#letters). The caller applies those of others before it calls Step.
 
 // Revocations selects, of all that this device knows, those of the members' accounts.
 //

@@ -11,7 +11,7 @@ import (
 )
 
 // This file decides for how long the members repeat for a silent device: a month, or half a year if it has asked
-// (spec/members.md#answers).
+// (spec/mail.md#answers).
 
 const (
 	serviceTimeout = session.ServiceTimeout

@@ -9,7 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A slip is a letter that says nothing of its sender's progress (spec/members.md#slips). Slips are posted beside the
+// A slip is a letter that says nothing of its sender's progress (spec/mail.md#slips). Slips are posted beside the
 // other letters, and so never delay one.
 
 // Lane selects a sequence of slips, of which the caller posts one at a time.

@@ -8,7 +8,7 @@ import (
 )
 
 // A box can have spare relays. Every device reads them, and posts there only what no other relay takes
-// (spec/members.md#spare-relays).
+// (spec/mail.md#spare-relays).
 
 // Spares returns the URLs of the spare relays of the chat's mailbox.
 func (bs *Boxes) Spares() []string {

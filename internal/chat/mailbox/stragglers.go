@@ -13,7 +13,7 @@ import (
 )
 
 // A straggler is a device that has not confirmed that it reads the newest box, or that it is out of the chat. With
-// each repetition, the members tell it in its personal box (spec/members.md#the-way-back). pointers.go has its side.
+// each repetition, the members tell it in its personal box (spec/mail.md#the-way-back). pointers.go has its side.
 
 const (
 	// maxStragglers bounds the devices that are owed a slip unasked. The others follow as those confirm, or in turns.

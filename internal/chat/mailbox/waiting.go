@@ -8,7 +8,7 @@ import (
 )
 
 // The caller passes each letter once. So a letter of which some part cannot be used yet waits, whatever the reason,
-// until it is used, expires or is evicted for lack of room (spec/members.md#letters).
+// until it is used, expires or is evicted for lack of room (spec/mail.md#letters).
 
 // MaxWaiting bounds the letters that wait, in bytes. Dropped letters are requested again.
 const MaxWaiting = 16 << 20

@@ -7,7 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
-// One member repeats a backlog for all (spec/members.md#repetition). Members who come together take turns, and one that
+// One member repeats a backlog for all (spec/mail.md#repetition). Members who come together take turns, and one that
 // returns or is new relies on those who were there.
 
 const (

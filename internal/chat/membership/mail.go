@@ -10,7 +10,7 @@ import (
 )
 
 // By mail, each round of the log costs a visit of the voters. So a commit may add a guest whose invite is still
-// pending: it depends on that invite, and both settle in one round (spec/members.md#joining-by-mail).
+// pending: it depends on that invite, and both settle in one round (spec/mail.md#joining-by-mail).
 
 // stateForJoins returns the chat state against which join requests are validated. While the mailbox is open, it
 // includes the pending invites.

@@ -11,7 +11,7 @@ import (
 )
 
 // A request by mail reaches all readers of its box at once, and only one commit of an epoch takes effect. So the members
-// who are online take turns (spec/members.md#joining-by-mail).
+// who are online take turns (spec/mail.md#joining-by-mail).
 
 // turnDelay is how long a member leaves a request to each one before it, in ms.
 const turnDelay = 3_000

@@ -10,7 +10,7 @@ import (
 )
 
 // Part is the order in one letter. A long order takes several, and a member posts only those that the relays lack. So
-// the parts of one order may have different senders (spec/members.md#letters).
+// the parts of one order may have different senders (spec/mail.md#letters).
 type Part struct {
 	From  demes.DeviceID
 	Order *wire.Settled

@@ -42,7 +42,7 @@ func EntryOf(state *ledger.State, entry ledger.Entry, void string) journal.Entry
 // LetterTTL is how long relays are asked to store a letter, in ms.
 const LetterTTL = 14 * dayMs
 
-// These bound every exchange by mail (spec/members.md#answers).
+// These bound every exchange by mail (spec/mail.md#answers).
 const (
 	// ServiceTimeout is how long a request and its answer are repeated, in ms.
 	ServiceTimeout = 183 * dayMs

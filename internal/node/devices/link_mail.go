@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// The maker of a device link also reads requests from the link's box (spec/members.md#linking-by-mail).
+// The maker of a device link also reads requests from the link's box (spec/mail.md#linking-by-mail).
 
 // valueLink names the profile value that holds a lasting device link as JSON.
 var valueLink = storekey.NewProfile("device link", storekey.OfDevice, storekey.KeptOnRestore)

@@ -12,7 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A new device also leaves its request in the box of the device link (spec/members.md#linking-by-mail).
+// A new device also leaves its request in the box of the device link (spec/mail.md#linking-by-mail).
 
 // shortHold and longHold are how long one poll waits for the response, once a relay has the request: for a caller of
 // the API, and for one that can block.

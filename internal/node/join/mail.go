@@ -65,7 +65,7 @@ func (s *Joins) canMailTo(relays []string) bool {
 }
 
 // requestByMail sends the request of a join by invite link through the link's relays. It waits for the response, and
-// then completes or fails the join (spec/members.md#joining-by-mail).
+// then completes or fails the join (spec/mail.md#joining-by-mail).
 func (j *join) requestByMail(ctx context.Context) {
 	route, err := wire.InviteRoute(j.link)
 	if err != nil {

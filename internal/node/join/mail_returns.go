@@ -16,7 +16,7 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// A further device of a member asks to join in the chat's return box (spec/members.md#returning-by-mail).
+// A further device of a member asks to join in the chat's return box (spec/mail.md#returning-by-mail).
 
 // returnKeysPrefix, followed by a chat's ID, names the profile value that holds returnKeys as JSON.
 var returnKeysPrefix = storekey.NewPerChat("return-keys/", storekey.OfDevice)

@@ -19,16 +19,16 @@ var notOwed = []struct {
 	{"guide.md: who has left or is removed gets nothing more", func(w *denseWorld, v *visitor, it *item) bool {
 		return w.isOut(v.owner) && (it.chat == w.chat || !v.hasJoined(it.chat))
 	}},
-	{"further-limits.md: a removal voids what its target wrote, unless that has settled", func(w *denseWorld, _ *visitor, it *item) bool {
+	{"limits.md: a removal voids what its target wrote, unless that has settled", func(w *denseWorld, _ *visitor, it *item) bool {
 		isKept := !it.settledAt.IsZero() && it.kind == kindText
 		return w.exits[it.author.owner].isRemoval && it.chat == w.chat && !isKept
 	}},
-	{"further-limits.md: its author has left, and nobody got it in the relay's time", func(w *denseWorld, _ *visitor, it *item) bool {
+	{"limits.md: its author has left, and nobody got it in the relay's time", func(w *denseWorld, _ *visitor, it *item) bool {
 		hasCopy := slices.ContainsFunc(w.visitors, func(v *visitor) bool { return v.has(it) && !w.isOut(v.owner) })
 		isAtRelay := time.Since(it.promisedAt) <= noteLife && w.relayLost.Before(it.writtenAt)
 		return w.isOut(it.author.owner) && it.chat == w.chat && !hasCopy && !isAtRelay
 	}},
-	{"further-limits.md: an invitation travels in a shared chat, and its author was out of it before the reader looked in time", func(w *denseWorld, v *visitor, it *item) bool {
+	{"limits.md: an invitation travels in a shared chat, and its author was out of it before the reader looked in time", func(w *denseWorld, v *visitor, it *item) bool {
 		exit := w.exits[it.author.owner]
 		wasPosted := !it.promisedAt.IsZero() && it.promisedAt.Before(exit.at) && w.relayLost.Before(it.writtenAt)
 		looksInTime := func(s stay) bool { return s.at.After(it.promisedAt) && s.at.Sub(it.writtenAt) <= noteLife }
@@ -36,7 +36,7 @@ var notOwed = []struct {
 		return it.chat != w.chat && w.isOut(it.author.owner) && !v.hasJoined(it.chat) && !mustArrive
 	}},
 	{"guide.md: its user has deleted it on this device", (*denseWorld).hasDeleted},
-	{"further-limits.md: a new device gets only what some member still has", func(w *denseWorld, v *visitor, it *item) bool {
+	{"limits.md: a new device gets only what some member still has", func(w *denseWorld, v *visitor, it *item) bool {
 		mayPassOn := func(other *visitor) bool { return !w.isOut(other.owner) && !w.hasDeleted(other, it) }
 		return it.chat == w.chat && !slices.Contains(it.known, v) && !slices.ContainsFunc(it.known, mayPassOn)
 	}},
@@ -47,11 +47,11 @@ var notOwed = []struct {
 		}
 		return w.mayHaveExpired(it) && slices.ContainsFunc(v.visitEnds, isAfterWriting)
 	}},
-	{"further-limits.md: a disappearing message waits 30 days, and only for the devices that have its keys", func(w *denseWorld, v *visitor, it *item) bool {
+	{"limits.md: a disappearing message waits 30 days, and only for the devices that have its keys", func(w *denseWorld, v *visitor, it *item) bool {
 		hasKeys := slices.Contains(it.known, v)
 		return w.mayHaveExpired(it) && (!hasKeys || time.Since(it.writtenAt) > month)
 	}},
-	{"further-limits.md: by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
+	{"limits.md: by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
 		return it.kind == kindFile && !slices.Contains(it.known, v) && time.Since(it.writtenAt) > maxFileAge
 	}},
 }
@@ -176,7 +176,7 @@ func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 }
 
 // isPostedOnRequest reports whether an item is a file whose author first stayed when it was too old to be posted
-// unasked (spec/members.md#files-in-letters).
+// unasked (spec/mail.md#files-in-letters).
 func (it *item) isPostedOnRequest() bool {
 	isLate := func(at time.Time) bool { return at.IsZero() || at.Sub(it.writtenAt) > maxFileAge }
 	return it.kind == kindFile && isLate(it.publishedAt) && isLate(it.promisedAt)
@@ -302,7 +302,7 @@ func (w *denseWorld) loudVisits() map[*visitor]int64 {
 	return loud
 }
 
-// expulsionBytes returns what a member may post weekly for the devices that are out (spec/members.md#the-way-back). It
+// expulsionBytes returns what a member may post weekly for the devices that are out (spec/mail.md#the-way-back). It
 // misses their farewell if four new boxes follow each other. Only with a server does that exceed the usual limit:
 // the chat's URL there changes with its box, and each former URL gets a copy.
 func (w *denseWorld) expulsionBytes() (total int) {

@@ -102,7 +102,7 @@ func (w *denseWorld) judgeTicks(v *visitor, shown map[string]demes.MessageView) 
 		}
 		for p, state := range w.receipts(v, it, m) {
 			mayHave := func(reader *visitor) bool {
-				isDeletedUnopened := it.kind == kindText && reader.listed[it.id] && w.hasDeleted(reader, it) // further-limits.md
+				isDeletedUnopened := it.kind == kindText && reader.listed[it.id] && w.hasDeleted(reader, it) // limits.md
 				return reader.has(it) || isDeletedUnopened || w.mayHaveUnseen(reader, it)
 			}
 			mayHaveRead := func(r readMark) bool { return r.by == p && r.chat == it.chat && !r.at.Before(it.writtenAt) }

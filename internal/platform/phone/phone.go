@@ -1,6 +1,6 @@
 // Package phone talks to the shell: the app that has started this program on a phone. The shell reports the state
 // of network, screen and battery, and shows the UI and the notifications. The two exchange lines on standard input
-// and output (docs/android.md).
+// and output (android/README.md).
 package phone
 
 import (

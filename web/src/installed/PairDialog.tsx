@@ -105,7 +105,7 @@ function Pairs() {
       {origin === undefined && (
         <p>
           {tRich('Your phone needs an https address for that computer: a name with a certificate, and a proxy in front of DeMes. Then start DeMes with {option}.', { option: <code dir="ltr">--ui-origin</code> })}{' '}
-          <ManualLink page="docs/remote.md#the-page-of-a-node-elsewhere">{t('How to set this up')}</ManualLink>
+          <ManualLink page="docs/server.md#the-page-of-a-node-elsewhere">{t('How to set this up')}</ManualLink>
         </p>
       )}
       {shown && <Code made={made.code} canType={isFresh || tries > 0} />}

@@ -16,7 +16,7 @@ func dispatchContext(chat demes.ChatID, from demes.DeviceID) []byte {
 }
 
 // encryptDispatch encrypts a frame with its expiry to the member at one leaf of the chat's MLS group
-// (spec/members.md#dispatches).
+// (spec/mail.md#dispatches).
 func encryptDispatch(group *mls.Observer, to mls.LeafIndex, chat demes.ChatID, from demes.DeviceID, d *wire.Dispatch) ([]byte, error) {
 	return group.EncryptTo(to, dispatchContext(chat, from), wire.Marshal(d))
 }

@@ -1,4 +1,4 @@
-// Package dispatch sends frames in letters, each encrypted to one device (spec/members.md#dispatches). Like a frame
+// Package dispatch sends frames in letters, each encrypted to one device (spec/mail.md#dispatches). Like a frame
 // on a link, a dispatch may be lost or arrive twice, so handling it must be idempotent.
 package dispatch
 

@@ -1,5 +1,5 @@
 // Package inventory records what a chat's relays hold: which events and which part of the order this device has seen
-// there, and until when they stay, whoever posted them (spec/members.md#repetition). It has no keys and no contents.
+// there, and until when they stay, whoever posted them (spec/mail.md#repetition). It has no keys and no contents.
 package inventory
 
 import (

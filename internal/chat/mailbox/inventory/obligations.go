@@ -9,7 +9,7 @@ import (
 )
 
 // An obligation is something that this device owes one reader. It is posted, and posted again whenever its copy at the
-// relays is running out, until the reader confirms it or it ends (spec/members.md#obligations).
+// relays is running out, until the reader confirms it or it ends (spec/mail.md#obligations).
 
 const (
 	// MinLifeLeft is the time before its expiry at which a copy is replaced, in ms.

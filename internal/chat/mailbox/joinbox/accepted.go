@@ -11,7 +11,7 @@ import (
 )
 
 // By mail a commit settles days after a member has accepted the request. The log judges an invite by log time, so
-// that stands still at the invite's expiry until the accepted guests are in (spec/members.md#joining-by-mail).
+// that stands still at the invite's expiry until the accepted guests are in (spec/mail.md#joining-by-mail).
 
 // acceptance is a request that some member has seen in time.
 type acceptance struct {

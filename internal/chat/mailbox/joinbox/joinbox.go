@@ -1,4 +1,4 @@
-// Package joinbox has both sides of joining by mail (spec/members.md#joining-by-mail). Each invite has a box for its
+// Package joinbox has both sides of joining by mail (spec/mail.md#joining-by-mail). Each invite has a box for its
 // guests. Further devices of members use the chat's return box.
 //
 //	joinbox.go   the boxes that a member reads, and which requests are valid

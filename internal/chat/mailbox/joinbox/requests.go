@@ -10,7 +10,7 @@ import (
 )
 
 // Relays delete a join request and its welcome after two weeks. So a member stores the request until its device has
-// arrived, and answers it anew (spec/members.md#answers).
+// arrived, and answers it anew (spec/mail.md#answers).
 
 // maxRequestBytes bounds the stored requests of a chat. Beyond it, one is served only while the relays hold it.
 const maxRequestBytes = 256 << 10

@@ -1,4 +1,4 @@
-// Package parts decides which small files of a chat travel in file letters (spec/members.md#files-in-letters).
+// Package parts decides which small files of a chat travel in file letters (spec/mail.md#files-in-letters).
 //
 // A file is already encrypted with a key that only its message holds, and its id verifies it, so one letter serves all
 // members. A letter has one part of a file: a chunk, which is verified, stored, requested and repeated by itself.

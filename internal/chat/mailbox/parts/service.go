@@ -10,7 +10,7 @@ import (
 )
 
 // A device that has asked for a file or a receipt is served until it names that file in holds
-// (spec/members.md#answers).
+// (spec/mail.md#answers).
 
 // fileRequest is the newest request of one device about one file.
 type fileRequest struct {
