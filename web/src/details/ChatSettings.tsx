@@ -38,7 +38,7 @@ function Timer({ seconds, onChange }: { seconds: number; onChange: (seconds: num
         <option value="custom">{TIMERS.includes(seconds) ? t('Custom time…') : timerName(seconds)}</option>
       </Choice>
       {custom && <CustomTimer key={seconds} seconds={seconds} onSave={onChange} />}
-      <p className="hint">{t('DeMes deletes new messages on every device this long after they’re sent. People can still keep a copy.')}</p>
+      <p className="hint">{t('DeMes deletes new messages on every device this long after they arrive there. People can still keep a copy.')}</p>
     </div>
   )
 }
