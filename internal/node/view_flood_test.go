@@ -76,6 +76,53 @@ func TestAFloodIsPublishedOnlyToPrograms(t *testing.T) {
 	}
 }
 
+func TestAFloodWithoutAPauseReloadsAndNotifies(t *testing.T) {
+	r := newFeedReader(t, "Ducks")
+	r.skim()
+	var lastReset, lastNotification int64
+	for elapsed := int64(0); elapsed < 90_000; elapsed += 400 {
+		r.now.Mono += 400
+		r.feed.Publish(r.chat, r.settle(slices.Repeat([]string{"duck"}, 30)...))
+		r.feed.Update(r.chat)
+		for _, e := range r.heard() {
+			if e.Type == "reset" || len(e.Messages) > 0 {
+				lastReset = elapsed
+			}
+			if note, is := e.Detail.(demes.NotifyView); is && !note.Corrects {
+				lastNotification = elapsed
+			}
+		}
+		if elapsed-lastReset > 4_400 || elapsed-lastNotification > 31_000 { // a notification may be held for 15 s more
+			t.Fatalf("after %d ms, the last reload was at %d, and the last notification at %d", elapsed, lastReset, lastNotification)
+		}
+	}
+}
+
+func TestASkippedHistoryReloadsAndDoesNotNotify(t *testing.T) {
+	r := newFeedReader(t, "Ducks")
+	history := r.settle(slices.Repeat([]string{"duck"}, 1_000)...)
+	r.skim()
+	r.feed.Publish(r.chat, r.settle("a goose"))
+	r.heard()
+	opened := history.Notices[0]
+	opened.Ids, opened.Opened = opened.Ids[:500], history.Batch.Settled[:500]
+	r.feed.Publish(r.chat, &session.Output{Notices: []session.Notice{opened}})
+	var kinds []string
+	for r.feed.Due() != 0 {
+		r.now.Mono = max(r.now.Mono, r.feed.Due())
+		r.feed.Update(r.chat)
+		for _, e := range r.heard() {
+			if note, is := e.Detail.(demes.NotifyView); is && note.Text != "a goose" || len(e.Messages) > 0 {
+				t.Fatalf("the history is published: %+v", e)
+			}
+			kinds = append(kinds, e.Type)
+		}
+	}
+	if !slices.Contains(kinds, "reset") {
+		t.Errorf("the events are %v, without a reset", kinds)
+	}
+}
+
 // skim restarts the feed with a listener that needs not every message.
 func (r *feedReader) skim() {
 	r.cfg.Hub = live.NewHub()
