@@ -59,6 +59,7 @@ func (f *Feed) skip(c *chat.Chat, entry journal.Entry) {
 	fl.skipped = fl.skipped[max(0, len(fl.skipped)-maxUnread):]
 	if !f.prefs.notified.has(id) && f.prefs.mentions(c, c.Views().Outline(entry)) {
 		fl.forUser = append(fl.forUser, id)
+		f.prefs.newestMentions.add(id.String())
 	}
 }
 

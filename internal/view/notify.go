@@ -95,6 +95,10 @@ func (f *Feed) notify(c *chat.Chat, messages []demes.MessageView) {
 			continue
 		}
 		n := f.prefs.noticeOf(c, m)
+		if n.Mention {
+			f.prefs.newestMentions.add(m.ID)
+			f.scheduleUpdate()
+		}
 		if told := &f.prefs.notified; !told.greeted {
 			told.greeted, n.isGreeting = true, c.Roster().IsSilent() && f.cfg.IsKnown(m.Author.Account)
 		}

@@ -33,6 +33,8 @@ type chatPrefs struct {
 	unread    unread
 	notified  notified
 	published []byte // the JSON last published to the UI; nil before the first view
+
+	newestMentions newestMentions
 }
 
 // openPrefs loads a chat's preferences. On failure, loading is retried whenever the chat's UI state is rebuilt,

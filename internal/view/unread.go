@@ -109,6 +109,11 @@ func (d *chatPrefs) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled
 			}
 		}
 	}
+	if all == maxUnread && err == nil {
+		var isLaterMentioned bool
+		isLaterMentioned, err = d.hasUnreadMention(c)
+		mentioned = mentioned || isLaterMentioned
+	}
 	return all, unsettled, mentioned, err
 }
 

@@ -99,7 +99,7 @@ func checkTranscript(c *console.Console, name string) error {
 	}
 	c.Printf("%s", vouchedChanges(m))
 	for _, witness := range m.Witnesses() {
-		c.Printf("  %s signed the order up to message %d. Account %s\n", console.Plain(witness.Name), witness.Position, witness.Account)
+		c.Printf("  %s wrote after message %d, which proves the order up to there. Account %s\n", console.Plain(witness.Name), witness.Position, witness.Account)
 	}
 	c.Printf("Only the accounts prove who somebody is: names can be chosen freely.\n")
 	c.Printf("The title is not proven: anybody can change it in the file.\n")
