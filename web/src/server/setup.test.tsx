@@ -65,6 +65,12 @@ it.each([[location.origin, 1], [SERVER.origin, 0]])('starts a newcomer’s chat 
   expect(api.addServer).toHaveBeenCalledTimes(started)
 })
 
+it('starts a server’s chat without sharing its history', async () => {
+  const api = { checkSetupLink: async () => ({ ...SERVER, origin: location.origin }), createChat: vi.fn(async () => FAMILY), addServer: async () => FAMILY }
+  await show(<SetupDialog link="LINK" title="Family" />, api)
+  expect(api.createChat).toHaveBeenCalledExactlyOnceWith('Family', [], false, true)
+})
+
 it.each([[[SERVER.origin], 1], [['https://other.example.org'], 0], [[], 0]])('offers a member’s chat only to the replacement of its lost server: %j', async (origins, offered) => {
   const joined = { ...FAMILY, members: [member('alice', { role: 'member' })], replaceable_origins: origins }
   await show(<SetupDialog link="LINK" title={null} />, { checkSetupLink: async () => SERVER }, joined)

@@ -73,7 +73,7 @@ async function fulfil(session: Session, wish: Wish, introduction: Introduction |
   const isIntroduced = canSend && (await session.rename(introduction.name))
   if (wish.kind === 'join' && isIntroduced) void session.join({ link: wish.link })
   else if (wish.kind === 'join') offerInvitation(session, wish.link)
-  else if (isIntroduced && wish.kind !== 'setup') void session.createChat(introduction.title, [], true)
+  else if (isIntroduced && wish.kind !== 'setup') void session.createChat(introduction.title)
 }
 
 class Webapp {

@@ -49,7 +49,7 @@ export function SetupDialog({ link, title }: Setup) {
   const [server, setServer] = useState<Server | null>(null)
   const { problem, busy, run } = useRequest()
   const add = useCallback(async (target: Target) => {
-    const { id } = 'id' in target ? target : await session.api.createChat(target.title, [], true, true)
+    const { id } = 'id' in target ? target : await session.api.createChat(target.title, [], false, true)
     await session.api.addServer(id, link)
     await session.refetch()
     session.select(id)
