@@ -189,7 +189,6 @@ func (k *Keys) CommitSettled(e *demes.Event) {
 		k.former, _ = mls.Load(k.group.Records(), k.facts.Policy()) // without it, their senders post the dispatches again
 	}
 	k.retainPast(k.group, k.facts.State().Head.Index)
-	k.Reached(e.ID.Device, k.group.Epoch()+1)
 	if err := k.group.Merge(staged); err != nil {
 		k.Abandon()
 		return

@@ -59,6 +59,20 @@ func TestMessageKeyIsGoneFromTheDiskOnceUsed(t *testing.T) {
 	}
 }
 
+func TestTheAuthorOfACommitMayStillWriteInTheEpochThatItEnds(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	author, d := sessiontest.As(s, s.A[0]).Keys(), sessiontest.As(s, s.A[1])
+	k, epoch := follow(d), s.State.Epoch
+	late := seal(t, author, "while my commit waits")
+	s.Joins(s.A[2])
+	d.CatchUp()
+	d.Wait(keys.PastKeysTTL)
+	k.Prune()
+	if open(k, late, epoch) == "" {
+		t.Error("the message does not open")
+	}
+}
+
 func TestKeysOfAnEndedEpochLastUntilEveryMemberHasPassedIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		have  func(s *ledgertest.Script, before demes.Head) *wire.Have
@@ -82,6 +96,7 @@ func TestKeysOfAnEndedEpochLastUntilEveryMemberHasPassedIt(t *testing.T) {
 			late, tooLate := seal(t, sender, "late"), seal(t, sender, "too late")
 			s.Joins(s.A[3])
 			d.CatchUp()
+			k.RecordHave(s.A[0].ID, &wire.Have{Head: wire.PutHead(s.State.Head)})
 			k.RecordHave(s.A[2].ID, c.have(s, before))
 			k.Save()
 			k = d.NewKeys()
