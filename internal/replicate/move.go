@@ -82,12 +82,19 @@ func (d *Drive) InheritHolders(chat demes.ChatID, known *wire.FilesKnown) {
 	defer d.mu.Unlock()
 	for _, f := range known.GetFiles() {
 		id := wire.HashOf(f.GetId())
-		for _, n := range f.GetHeld() {
-			if int(n) >= len(known.GetDevices()) || d.files[id] == nil {
-				continue
-			}
-			if by := (source{wire.Device(known.GetDevices()[n]), chat}); by.device != d.Self && !d.hasHeld(by, id) {
+		if d.files[id] == nil {
+			continue
+		}
+		for _, device := range devicesAt(known, f.GetHeld()) {
+			if by := (source{device, chat}); device != d.Self && !d.hasHeld(by, id) {
 				d.holdingOf(by).assumed[id], d.unsaved[chat] = true, true
+			}
+		}
+		for _, device := range devicesAt(known, f.GetDone()) {
+			if by := (source{device, chat}); device != d.Self {
+				d.holdingOf(by)
+				d.files[id].markDone(by)
+				d.unsaved[chat] = true
 			}
 		}
 	}

@@ -103,13 +103,21 @@ func (d *Drive) loadState() (complete bool) {
 	return complete
 }
 
+// devicesAt resolves the numbers by which a snapshot names devices. It skips those that are out of range.
+func devicesAt(known *wire.FilesKnown, numbers []uint32) (devices []demes.DeviceID) {
+	for _, n := range numbers {
+		if int(n) < len(known.GetDevices()) {
+			devices = append(devices, wire.Device(known.GetDevices()[n]))
+		}
+	}
+	return devices
+}
+
 // restore applies the persisted snapshot of a chat's replication state. d.mu must be held.
 func (d *Drive) restore(chat demes.ChatID, known *wire.FilesKnown) {
 	each := func(numbers []uint32, do func(demes.DeviceID)) {
-		for _, n := range numbers {
-			if int(n) < len(known.GetDevices()) {
-				do(wire.Device(known.GetDevices()[n]))
-			}
+		for _, device := range devicesAt(known, numbers) {
+			do(device)
 		}
 	}
 	for _, f := range known.GetFiles() {

@@ -72,10 +72,10 @@ func (as *Aside) OutlastsRestart(e *demes.Event) bool {
 	return as.HadSettled(e) || isReadable && as.followsRemoval(e.ID)
 }
 
-// followsRemoval reports whether an event is this device's, and had not settled when the device was removed.
+// followsRemoval reports whether an event is this device's or its original's, and had not settled when that was removed.
 func (as *Aside) followsRemoval(id demes.EventID) bool {
 	gone, isOut := as.facts.State().Gone[id.Device]
-	isOwn := id.Device == as.facts.Self() && id.Seq < firstSpare
+	isOwn := as.views.outbox.IsOwnOrCopied(id.Device) && id.Seq < firstSpare
 	isOut = isOut && !as.facts.State().IsMember(id.Device)
 	return isOwn && isOut && id.Seq > gone.LastSeq
 }

@@ -49,6 +49,11 @@ func (o *Outbox) RestoreCopied(values journal.Values) {
 	}
 }
 
+// IsOwnOrCopied reports whether d is this device, or the one from which the chat was copied.
+func (o *Outbox) IsOwnOrCopied(d demes.DeviceID) bool {
+	return d == o.facts.Self() || d == o.copied.Device
+}
+
 // Progress reports whether a pending event is known to have reached anybody, and whether that is only a relay. An event
 // of another device has reached this one, unless it came in a copy.
 func (o *Outbox) Progress(id demes.EventID) (isSent, isOnlyMailed bool) {

@@ -159,8 +159,11 @@ func TestTwoWelcomesWaitForAFullDisk(t *testing.T) {
 func TestSeedsOfMovesThatHaveFoundAFault(t *testing.T) {
 	longtest.Only(t)
 	for fault, seed := range map[string]uint64{
-		"the copy of a left chat shows an unsent message as sent":  6,
-		"a new device shows an edit that the members have refused": 20,
+		"the copy of a left chat shows an unsent message as sent":           6,
+		"a new device shows an edit that the members have refused":          20,
+		"a browser cannot pass its only vote without a server":              26234866502,
+		"the copy of a chat shows a message from after the removal as sent": 26234866510,
+		"a new device forgets who has had a file and deleted it":            26234866512,
 	} {
 		t.Run(fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, seed, allDraws, planted.Bugs{})) })
 	}

@@ -149,7 +149,7 @@ func (o *ChatOps) DecideKnock(ctx context.Context, id demes.ChatID, device demes
 // Handover transfers a chat's Raft leadership to the given member. If none is given, the preferred successor takes
 // over.
 func (o *ChatOps) Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error {
-	return o.cfg.Chats.MutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Hosting().Handover(to) })
+	return o.cfg.Chats.MutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Handover(to) })
 }
 
 // SetSteadyHost gives a chat's only vote to an installed device, until an admin calls Handover.
