@@ -165,10 +165,10 @@ func TestALostComputerIsReplacedFromAFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "account")
 	cliIn(t, lost.Dir, "a good passphrase\n", "account", "export", file, "-")
 	lost.Kill()
-	cliIn(t, g.Folder(len(g.Nodes)), "a good passphrase\n", "import", file, "-")
+	cliIn(t, g.Folder(len(g.Nodes)), "a good passphrase\n", "account", "import", file, "-")
 	fresh := g.Add()
 	g.Until(group.WaitTimeout, "the new computer to have the chat and what was said", func() error {
-		if text := cli(t, fresh, "chats"); !strings.Contains(text, "Summer trip") || strings.Contains(text, "rejoining") {
+		if text := cli(t, fresh, "chat", "list"); !strings.Contains(text, "Summer trip") || strings.Contains(text, "rejoining") {
 			return fmt.Errorf("it shows %s", text)
 		}
 		settled, _, _, err := fresh.Log(g.Chat)

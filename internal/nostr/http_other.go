@@ -14,7 +14,9 @@ func newHTTPClient(cfg Config) *http.Client {
 		DisableKeepAlives:      true,
 		TLSHandshakeTimeout:    dialTimeout,
 		MaxResponseHeaderBytes: maxInfo,
+		Protocols:              new(http.Protocols),
 	}
+	transport.Protocols.SetHTTP1(true) // without that, a clone offers HTTP/2 and cannot speak it
 	guarded := cfg.Proxy.Transport(transport, publicnet.Dialer{Private: cfg.Local, LoopbackOnly: cfg.LoopbackOnly})
 	if cfg.VerifierFor != nil && !cfg.Local && !cfg.LoopbackOnly {
 		guarded = &homeTransport{base: transport, public: guarded, proxy: cfg.Proxy, verifierFor: cfg.VerifierFor}
