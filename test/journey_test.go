@@ -14,7 +14,7 @@ import (
 
 func traceOf(t *testing.T, asker *group.Node, message demes.MessageView) (trace demes.Trace) {
 	t.Helper()
-	if err := json.Unmarshal([]byte(cli(t, asker, "trace", message.ID, "--json")), &trace); err != nil {
+	if err := json.Unmarshal([]byte(cli(t, asker, "message", "trace", message.ID, "--json")), &trace); err != nil {
 		t.Fatal(err)
 	}
 	return trace
@@ -60,13 +60,13 @@ func TestAJourneyShowsTheDelaysOfItsHops(t *testing.T) {
 		}
 		return nil
 	})
-	text := cli(t, a, "trace", fmt.Sprint(sent))
+	text := cli(t, a, "message", "trace", fmt.Sprint(sent))
 	t.Log("\n" + text)
 	if strings.Count(text, "received from") != 2 || strings.Count(text, "settled") != 3 {
 		t.Error("the shell does not show two hops, and three devices that have settled it")
 	}
 	cli(t, c, "privacy", "--hide-times")
-	if text := cli(t, a, "trace", fmt.Sprint(sent)); strings.Count(text, c.Name) != 1 || !strings.Contains(text, "keeps its times to itself") {
+	if text := cli(t, a, "message", "trace", fmt.Sprint(sent)); strings.Count(text, c.Name) != 1 || !strings.Contains(text, "keeps its times to itself") {
 		t.Errorf("%s hides its times, and the shell shows:\n%s", c.Name, text)
 	}
 }

@@ -17,7 +17,7 @@ func TestAServerThatOffersHTTP2IsReached(t *testing.T) {
 	server.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
 	server.StartTLS()
 	defer server.Close()
-	client := newHTTPClient(Config{LoopbackOnly: true})
+	client := newHTTPClient(Config{Local: true, LoopbackOnly: true})
 	transport := client.Transport.(*http.Transport)
 	transport.TLSClientConfig = cmp.Or(transport.TLSClientConfig, &tls.Config{}) // with the protocols that it offers
 	transport.TLSClientConfig.RootCAs = x509.NewCertPool()
