@@ -140,7 +140,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	}
 	c.hostWatch = &hostWatch{
 		facts: c.facts, roster: c.roster, peers: c.peers, hosts: c.hosts, out: c.out, owner: c.owner,
-		keys: c.keys, hosting: c.hosting, audit: c.audit, replication: c.replication, heartbeat: c.heartbeat, links: c.links,
+		keys: c.keys, hosting: c.hosting, voting: c.voting, audit: c.audit, replication: c.replication, heartbeat: c.heartbeat, links: c.links,
 	}
 	c.signer = &signer{
 		facts: c.facts, peers: c.peers, hosts: c.hosts, out: c.out,

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/voting"
 )
 
 // hostWatch reacts to a change or loss of the host.
@@ -20,6 +21,7 @@ type hostWatch struct {
 	owner       session.Owner
 	keys        *keys.Keys
 	hosting     *hosting.Hosting
+	voting      *voting.Voting
 	audit       *audit.Audit
 	replication *replication.Replication
 	heartbeat   *heartbeat.Rate
@@ -53,6 +55,9 @@ func (w *hostWatch) trackHost() {
 	w.links.reviewWatch()
 	w.heartbeat.Update()
 	w.compareWithBest()
+	if w.voting.TakeRefusal() && now.Known { // the host's own events stand behind the refused change
+		w.replication.CompareWithin(now.Host, w.facts.Config().Timing.MaxResend)
+	}
 	w.notifyHostless()
 	w.replication.ReviewGaps()
 	w.audit.UpdateBeatHead()

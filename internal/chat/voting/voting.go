@@ -34,6 +34,7 @@ type Voting struct {
 	left         map[uint64]Record                    // vote records of the lines that this device has left
 	accepts      func(index uint64, data []byte) bool // reports whether to accept an entry that the host proposes
 	refusedSince int64                                // Mono ms since when this voter has stalled the chat by rejecting a council; 0: it has not
+	hasRefused   bool                                 // see TakeRefusal
 
 	applied         uint64 // the last persisted index up to which committed entries were applied
 	checkpointIndex uint64 // index of the last checkpoint
@@ -176,7 +177,15 @@ func (v *Voting) acceptsChange(index uint64, voters, added []demes.DeviceID) boo
 		v.refusedSince = 0
 		return true
 	}
+	v.hasRefused = true
 	return v.refusalTimedOut()
+}
+
+// TakeRefusal reports whether this device has refused unreachable voters since the last call.
+func (v *Voting) TakeRefusal() bool {
+	hasRefused := v.hasRefused
+	v.hasRefused = false
+	return hasRefused
 }
 
 // accountOfVoter returns the account that owns device d, and whether d is eligible to be a Raft voter.
