@@ -143,6 +143,7 @@ test('a call with a browser behaves like a phone call', { tag: '@chromium' }, sc
 
   step('calls: a hidden browser gets a push, and a missed call leaves a line')
   await say(ben.page, 'Call me')
+  await button(ben.page, 'Dismiss').click() // the warning that this browser may delete its data
   await turnNotificationsOn(ben.page)
   await say(ben.page, 'Any time')
   await log(ann.page).getByText('Any time').waitFor()

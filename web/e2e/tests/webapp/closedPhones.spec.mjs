@@ -74,6 +74,7 @@ test('a waiting guest turns notifications on, and is told that she is in', { tag
   const { server, phones: [ana, cleo] } = await startScene({ adoptBrowser, nodes, watch }, 'Ana', 'Cleo')
   step('closed phones: Ana makes a link, and closes her page')
   const link = await found(server, ana)
+  await ana.getByLabel('New members see earlier messages').click()
   await turnNotificationsOn(ana)
   await say(ana, 'Welcome')
   await row(ana, 'Welcome').waitFor()

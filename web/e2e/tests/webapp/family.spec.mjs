@@ -85,10 +85,7 @@ async function returnByWords({ link, ana, dan, step }, fresh) {
   const form = fresh.getByRole('dialog')
   await form.getByLabel('Device link or 24 words').fill(words.join(' '))
   await button(form, 'Continue').click()
-  await button(form, 'Go on with the words alone').click() // he has stored no list of chats
-  await form.getByLabel('Your name').fill('Dan')
-  await button(form, 'Continue').click()
-  await choose(fresh, 'Join in this browser')
+  await choose(fresh, 'Join in this browser') // the server had his name and his list of chats
   await button(fresh, 'Join').click()
   await say(fresh, 'I am back')
   await row(ana, 'I am back').waitFor()
