@@ -65,7 +65,7 @@ func TestAJourneyShowsTheDelaysOfItsHops(t *testing.T) {
 	if strings.Count(text, "received from") != 2 || strings.Count(text, "settled") != 3 {
 		t.Error("the shell does not show two hops, and three devices that have settled it")
 	}
-	cli(t, c, "privacy", "--hide-times")
+	cli(t, c, "account", "privacy", "--hide-times")
 	if text := cli(t, a, "message", "trace", fmt.Sprint(sent)); strings.Count(text, c.Name) != 1 || !strings.Contains(text, "keeps its times to itself") {
 		t.Errorf("%s hides its times, and the shell shows:\n%s", c.Name, text)
 	}
