@@ -47,8 +47,11 @@ func (d *chatPrefs) hasUnreadMention(c *chat.Chat) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		isAfterRead := entry.Index == 0 || entry.Position > d.unread.read
-		if isKnown && isAfterRead && isUnread(c, entry.Event, entry.Index) && d.isForUser(c, entry) {
+		isRead := entry.Index != 0 && entry.Position <= d.unread.read
+		if !isKnown || isRead {
+			continue
+		}
+		if isUnread(c, entry.Event, entry.Index) && d.isForUser(c, entry) {
 			return true, nil
 		}
 	}
