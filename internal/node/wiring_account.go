@@ -50,7 +50,7 @@ func (n *Node) openAccount() {
 		Links: n.links, Drive: n.drive, Imports: n.Imports, ChatOps: n.ChatOps, Invites: n.Invites, Planted: n.cfg.Planted,
 	})
 	n.mover = move.Open(move.Config{
-		Values: n.store, Me: n.me, Node: moving, Chats: moving, Imports: n.Imports, Handover: n.ChatOps.Handover,
+		Values: n.store, Me: n.me, Node: moving, Chats: moving, Imports: n.Imports, Handover: n.ChatOps.HandoverInMove,
 		InheritScheduled: func(ctx context.Context, from demes.DeviceID) error { return n.InheritScheduled(ctx, from) },
 		RevokeDevice:     func(ctx context.Context, device demes.DeviceID) error { return n.RevokeDevice(ctx, device) },
 		OnChanged:        publishAccount, OnActive: n.chats.RefreshAll, Log: n.log,

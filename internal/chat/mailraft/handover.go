@@ -20,7 +20,8 @@ func (r *Raft) mayPassVote() bool {
 // between browsers. It reports whether that is possible now.
 func (r *Raft) PassVoteToOwn(d demes.DeviceID) bool {
 	isOwn := d != r.facts.Self() && r.facts.State().IsMember(d) && r.roster.IsMine(d)
-	if !isOwn || r.hosts.Online(d) || !r.mayPassVote() || !r.canReceiveVote(d) {
+	isOwnWithoutLink := isOwn && !r.hosts.Online(d)
+	if !isOwnWithoutLink || !r.mayPassVote() || !r.canReceiveVote(d) {
 		return false
 	}
 	r.hosting.HandOverByMail(d)

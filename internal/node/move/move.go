@@ -48,7 +48,7 @@ type Config struct {
 	Chats   Chats
 	Imports Imports
 
-	Handover func(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error
+	Handover func(ctx context.Context, id demes.ChatID, to demes.DeviceID) error
 	// InheritScheduled makes this device the sender of the old one's scheduled texts.
 	InheritScheduled func(ctx context.Context, from demes.DeviceID) error
 	RevokeDevice     func(ctx context.Context, device demes.DeviceID) error

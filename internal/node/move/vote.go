@@ -59,5 +59,5 @@ func (m *Mover) passVote(ctx context.Context, chat Chat, to demes.DeviceID) {
 	if isHost && online >= 0 {
 		to = present[online].Device
 	}
-	_ = m.cfg.Handover(ctx, chat.Key, &to)
+	_ = m.cfg.Handover(ctx, chat.Key, to)
 }

@@ -149,7 +149,12 @@ func (o *ChatOps) DecideKnock(ctx context.Context, id demes.ChatID, device demes
 // Handover transfers a chat's Raft leadership to the given member. If none is given, the preferred successor takes
 // over.
 func (o *ChatOps) Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error {
-	return o.cfg.Chats.MutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Handover(to) })
+	return o.cfg.Chats.MutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Hosting().Handover(to) })
+}
+
+// HandoverInMove is Handover to a device that is known to be running, even if it has no link in the chat.
+func (o *ChatOps) HandoverInMove(ctx context.Context, id demes.ChatID, to demes.DeviceID) error {
+	return o.cfg.Chats.MutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).HandoverInMove(to) })
 }
 
 // SetSteadyHost gives a chat's only vote to an installed device, until an admin calls Handover.
