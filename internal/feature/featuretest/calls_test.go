@@ -276,6 +276,7 @@ func TestTwoWhoStartTogetherHaveNoMissedCall(t *testing.T) {
 		lineIs(w, p, chat, started[loser], func(l demes.CallLineView) bool { return l.Merged })
 	}
 
+	time.Sleep(time.Second)             // a message in the same turn would replace the notification, without a withdrawal
 	loser.Say(chat, "Can you hear me?") // its notification ends the loop
 	standing := 0
 	for event := range events[winner] {
