@@ -15,7 +15,7 @@ import (
 // once it has settled.
 const maxEarly = 1024
 
-var earlyValue = storekey.NewChat("receipts.early", storekey.OfDevice, storekey.DeletedOnRejoin)
+var earlyValue = storekey.NewChat("receipts.early", storekey.OfChat, storekey.DeletedOnRejoin)
 
 // Collector stores the early receipts for the user's messages, until receipts by position say the same.
 type Collector struct {
@@ -150,14 +150,24 @@ func (c *Collector) byPosition() map[demes.AccountID]map[uint64]bool {
 	return people
 }
 
-func (c *Collector) save() {
+func (c *Collector) save() { c.out.Put(earlyValue, wire.Marshal(c.Known())) }
+
+// Known returns the early receipts as they are persisted.
+func (c *Collector) Known() *wire.KnownEarlyReceipts {
 	known := &wire.KnownEarlyReceipts{}
 	for _, one := range c.all {
 		for _, part := range one.seqs {
 			known.Receipts = append(known.Receipts, &wire.EarlyReceipt{Reader: one.reader[:], Author: one.author[:], Seqs: part.Wire(), Read: one.read})
 		}
 	}
-	c.out.Put(earlyValue, wire.Marshal(known))
+	return known
+}
+
+// Inherit adds the early receipts that another device of the user has collected.
+func (c *Collector) Inherit(known *wire.KnownEarlyReceipts) {
+	c.addAll(known)
+	c.save()
+	c.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // Restore loads the early receipts after a restart.
@@ -166,8 +176,12 @@ func (c *Collector) Restore(values journal.Values) error {
 	if err := wire.Unmarshal(values[earlyValue], known); err != nil {
 		return err
 	}
+	c.addAll(known)
+	return nil
+}
+
+func (c *Collector) addAll(known *wire.KnownEarlyReceipts) {
 	for _, one := range known.GetReceipts() {
 		c.add(demes.AccountID(wire.HashOf(one.GetReader())), getEarly(one))
 	}
-	return nil
 }

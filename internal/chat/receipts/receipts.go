@@ -13,7 +13,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // maxCachedPositions limits the cache of positions.
@@ -127,23 +126,6 @@ func (r *Receipts) Audience(author demes.DeviceID) Audience {
 		all = append(all, one)
 	}
 	return newAudience(all)
-}
-
-// Known returns the marks for another device of the user, with the deliveries that only early receipts have reported.
-func (r *Receipts) Known() *wire.KnownMarks {
-	known := r.reads.Known()
-	for _, p := range r.Audience(r.facts.Self()) {
-		delivered := p.delivered
-		for position := range p.early {
-			delivered = delivered.With(session.Positions{From: position, To: position})
-		}
-		one := &wire.Delivered{Account: p.Account[:]}
-		for _, part := range delivered {
-			one.Ranges = append(one.Ranges, part.Wire())
-		}
-		known.People = append(known.People, one) // it replaces an earlier one
-	}
-	return known
 }
 
 // PendingAudience returns the recipients of the pending messages of a device, with sequence numbers in place of

@@ -148,7 +148,8 @@ func (mc *MovingChats) Write(ctx context.Context, id demes.ChatID, fetch *wire.M
 func (mc *MovingChats) manifest(ctx context.Context, id demes.ChatID) (*wire.MoveManifest, error) {
 	manifest, err := mc.cfg.Chats.Read(ctx, id, func(_ *runner.Runner, c *chat.Chat) (*wire.MoveManifest, error) {
 		m := &wire.MoveManifest{ClearedIndex: c.Contents().ClearedIndex(), ClearedPosition: c.Contents().ClearedPosition()}
-		m.Marks, m.Line = c.Receipts().Known(), c.Facts().State().Head.Line
+		m.Marks, m.Line = c.Reads().Known(), c.Facts().State().Head.Line
+		m.Early = c.Receipts().Collector().Known()
 		for _, e := range c.Facts().Pending().InOrder() {
 			addIfDeleted(m, e)
 		}
@@ -233,8 +234,9 @@ func (mc *MovingChats) AddImport(ctx context.Context, id demes.ChatID, file deme
 
 func (mc *MovingChats) InheritReceipts(ctx context.Context, id demes.ChatID, manifest *wire.MoveManifest) error {
 	return mc.cfg.Chats.Mutate(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		c.At(now).Receipts().Collector().Inherit(manifest.GetEarly())
 		if c.Facts().State().Head.Line == manifest.GetLine() {
-			c.At(now).Reads().Inherit(manifest.GetMarks())
+			c.Reads().Inherit(manifest.GetMarks())
 		}
 		return nil
 	})

@@ -164,6 +164,7 @@ func TestSeedsOfMovesThatHaveFoundAFault(t *testing.T) {
 		"a browser cannot pass its only vote without a server":              26234866502,
 		"the copy of a chat shows a message from after the removal as sent": 26234866510,
 		"a new device forgets who has had a file and deleted it":            26234866512,
+		"the copy of a chat lacks the receipts of a pending message":        26234866527,
 	} {
 		t.Run(fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, seed, allDraws, planted.Bugs{})) })
 	}
