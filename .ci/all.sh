@@ -25,12 +25,12 @@ run_all() {
 }
 
 # results_folder prints where the results of the checked-out commit belong, or nothing if the files differ from it.
+# They are outside the repository, so that another clone can resume.
 results_folder() {
-  local changes repository commit
+  local changes commit
   changes=$(git status --porcelain)
-  repository=$(git rev-parse --absolute-git-dir)
   commit=$(git rev-parse HEAD)
-  [ -n "$changes" ] || echo "$repository/ci/$commit${DEMES_MLS_VECTORS:+-vectors}"
+  [ -n "$changes" ] || echo "${XDG_CACHE_HOME:-$HOME/.cache}/demes-ci/$commit${DEMES_MLS_VECTORS:+-vectors}"
 }
 
 # resume [STEP…] loads the results of the steps that this commit has passed, except for the named ones.

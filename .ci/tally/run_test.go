@@ -39,7 +39,7 @@ step_given() { eval "$GIVEN"; }
 // checkout is a repository with the real scripts and fakeSteps.
 type checkout struct {
 	*testing.T
-	dir, tally string
+	dir, tally, cache string
 }
 
 func newCheckout(t *testing.T) checkout {
@@ -49,7 +49,7 @@ func newCheckout(t *testing.T) checkout {
 		}
 	}
 	t.Parallel()
-	c := checkout{t, t.TempDir(), filepath.Join(t.TempDir(), "tally")}
+	c := checkout{t, t.TempDir(), filepath.Join(t.TempDir(), "tally"), t.TempDir()}
 	if out, err := exec.Command("go", "build", "-o", c.tally, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -73,7 +73,7 @@ func (c checkout) sh(code int, command string, prints ...string) string {
 	log := filepath.Join(c.dir, ".git", "ran")
 	_ = os.Remove(log)
 	run := exec.Command("bash", "-c", command)
-	run.Dir, run.Env = c.dir, append(os.Environ(), "TALLY="+c.tally, "DEMES_SINCE=", "PATH="+c.dir+":"+os.Getenv("PATH"))
+	run.Dir, run.Env = c.dir, append(os.Environ(), "TALLY="+c.tally, "XDG_CACHE_HOME="+c.cache, "DEMES_SINCE=", "PATH="+c.dir+":"+os.Getenv("PATH"))
 	out, _ := run.CombinedOutput()
 	if got := run.ProcessState.ExitCode(); got != code {
 		c.Fatalf("%s: exit code %d, want %d\n%s", command, got, code, out)
@@ -98,6 +98,7 @@ func TestAllResumesOnOneCommit(t *testing.T) {
 	}
 	c.sh(1, "SKIP=pure bash .ci/run all pure", "SKIPPED, and not on the list: p Test_pure")
 	c.sh(1, "bash .ci/run all", "SKIPPED, and not on the list: p Test_pure")
+	c.sh(1, "git clone -q . .git/clone && bash .git/clone/.ci/run all", "nodes has passed on this commit")
 	c.commit()
 	c.sh(0, "bash .ci/run all web", "Not run yet: lint reader")
 }
@@ -136,7 +137,7 @@ func TestAStepCannotPassWithoutItsTests(t *testing.T) {
 		"only skips":                   {`ACTION=skip GIVEN='go_test given'`, "no test has run"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			checkout{t, c.dir, c.tally}.sh(1, fault.setting+" bash .ci/run given", "given FAILED", fault.says)
+			checkout{t, c.dir, c.tally, c.cache}.sh(1, fault.setting+" bash .ci/run given", "given FAILED", fault.says)
 		})
 	}
 }
