@@ -1,10 +1,12 @@
 package modeltest
 
 import (
+	"errors"
 	"os"
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 )
@@ -239,5 +241,22 @@ func TestDenseGuestWhoHasGivenUpIsNotAdmitted(t *testing.T) {
 		if ed.isAdmitted {
 			w.flag(ruleOut, ed, "is admitted after it has given up")
 		}
+	})
+}
+
+// Only a move may pass an only vote to a device without a link. The chat would have no quorum until that is opened.
+func TestDenseNoHandoverToAnOwnDeviceThatIsClosed(t *testing.T) {
+	denseScene(t, mailSetup{browser: "Ben1 Ben2 Ana1 Cy1 Di1"}, func(w *denseWorld, ben, _, _, _ *visitor) {
+		w.goOut(after(time.Hour, ben), w.inviteOwnDevice)
+		second := w.visitors[4]
+		for _, v := range []*visitor{second, ben, second, ben, second} {
+			w.goOut(after(time.Hour, v), nil)
+		}
+		w.goOut(after(time.Hour, ben), func(*visitor) {
+			err := ben.Handover(ctx, w.chat, &second.id)
+			if !errors.Is(err, &demes.Error{Code: demes.CodeUnreachable}) {
+				w.fatalf("the handover returns %v, want that the device is offline", err)
+			}
+		})
 	})
 }
