@@ -86,7 +86,8 @@ race_test() {
   for arithmetic in crypto/internal/fips140/{edwards25519,mlkem} github.com/{oasisprotocol/curve25519-voi,decred/dcrd,ncruces/go-sqlite3-wasm}; do
     race+=("-gcflags=$arithmetic/...=-race=false -d=checkptr=0 -dwarf=false")
   done
-  go_test "$1" "${race[@]}" "${@:2}"
+  # Those packages would allocate without telling the detector, which then reports races on reused memory.
+  GOEXPERIMENT=nosizespecializedmalloc go_test "$1" "${race[@]}" "${@:2}"
 }
 
 # tests_in FILE… prints a pattern for the tests that the files declare.
@@ -180,7 +181,7 @@ roomy() { GOGC=off GOMEMLIMIT=2GiB "$@"; }
 
 # go_test RESULTS ARGUMENT… runs go test. It also fails if no test runs, or if a part of -run matches none.
 go_test() {
-  local usual="env -u GOMEMLIMIT ${GOGC:+GOGC=}${GOGC:--u GOGC}" # the tests themselves collect garbage as usual
+  local usual="env -u GOEXPERIMENT -u GOMEMLIMIT ${GOGC:+GOGC=}${GOGC:--u GOGC}" # the tests themselves collect garbage as usual
   roomy offline go test -exec "$usual" -json -timeout 30m "${@:2}" | tee "$work/results/$1.go.json" | "$work/tally" progress "${@:2}"
 }
 
