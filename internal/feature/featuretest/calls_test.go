@@ -276,10 +276,14 @@ func TestTwoWhoStartTogetherHaveNoMissedCall(t *testing.T) {
 		lineIs(w, p, chat, started[loser], func(l demes.CallLineView) bool { return l.Merged })
 	}
 
-	time.Sleep(time.Second)             // a message in the same turn would replace the notification, without a withdrawal
-	loser.Say(chat, "Can you hear me?") // its notification ends the loop
-	standing := 0
+	isMerged := func(m demes.MessageView) bool { return m.Call != nil && m.Call.Merged }
+	standing, hasSaid := 0, false
 	for event := range events[winner] {
+		showsMerge := event.Message != nil && isMerged(*event.Message) || slices.ContainsFunc(event.Messages, isMerged)
+		if showsMerge && !hasSaid { // in the turn of the merge, a text would replace the notification without a withdrawal
+			loser.Say(chat, "Can you hear me?") // its notification ends the loop
+			hasSaid = true
+		}
 		note, notifies := event.Detail.(demes.NotifyView)
 		if notifies && note.Kind != demes.NotifyCall {
 			break
