@@ -55,7 +55,7 @@ func (w *hostWatch) trackHost() {
 	w.links.reviewWatch()
 	w.heartbeat.Update()
 	w.compareWithBest()
-	if w.voting.TakeRefusal() && now.Known { // the host's own events stand behind the refused change
+	if w.voting.ConsumeRefusal() && now.Known { // the host's own events stand behind the refused change
 		w.replication.CompareWithin(now.Host, w.facts.Config().Timing.MaxResend)
 	}
 	w.notifyHostless()

@@ -34,7 +34,7 @@ type Voting struct {
 	left         map[uint64]Record                    // vote records of the lines that this device has left
 	accepts      func(index uint64, data []byte) bool // reports whether to accept an entry that the host proposes
 	refusedSince int64                                // Mono ms since when this voter has stalled the chat by rejecting a council; 0: it has not
-	hasRefused   bool                                 // see TakeRefusal
+	hasRefused   bool                                 // see ConsumeRefusal
 
 	applied         uint64 // the last persisted index up to which committed entries were applied
 	checkpointIndex uint64 // index of the last checkpoint
@@ -181,8 +181,8 @@ func (v *Voting) acceptsChange(index uint64, voters, added []demes.DeviceID) boo
 	return v.refusalTimedOut()
 }
 
-// TakeRefusal reports whether this device has refused unreachable voters since the last call.
-func (v *Voting) TakeRefusal() bool {
+// ConsumeRefusal reports whether this device has refused unreachable voters since the last call.
+func (v *Voting) ConsumeRefusal() bool {
 	hasRefused := v.hasRefused
 	v.hasRefused = false
 	return hasRefused
