@@ -223,8 +223,12 @@ func (d *Drive) pruneFormerMembers(chats map[demes.ChatID]Chat) {
 			continue
 		}
 		delete(d.others, by)
-		if !d.Keeper && d.former[by] == nil {
+		switch {
+		case d.Keeper:
+		case d.former[by] == nil:
 			d.former[by] = h
+		default: // a move reports holders again as the history arrives
+			maps.Copy(d.former[by].assumed, h.assumed)
 		}
 	}
 }
