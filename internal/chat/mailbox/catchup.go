@@ -58,7 +58,7 @@ type CatchUp struct {
 
 // storedCatchUp is the part of CatchUp that survives a restart.
 type storedCatchUp struct {
-	ReadAt   int64  // Unix ms when the box was last read to its end
+	ReadAt   int64  // Unix ms when the box was last read to its end; before that, of the admission
 	Resend   uint64 // ID of this device's unanswered resend request; 0: none
 	ResendAt int64  // Unix ms when that request was made
 	LostAt   int64  `json:",omitempty"` // Unix ms when it last found that the relays had lost letters
@@ -167,6 +167,9 @@ func (cu *CatchUp) FoundOwn(number uint64) { cu.lastOwn = max(cu.lastOwn, number
 // Recheck schedules another check for lost messages, to run when the store-and-forward relays have next been read
 // to the end. Call it after the relays were unreachable, since they may have lost their data.
 func (cu *CatchUp) Recheck() { cu.wasRead, cu.lastOwn = false, 0 }
+
+// beginAbsence counts a newcomer as away since its admission, in Unix ms: letters for it begin then.
+func (cu *CatchUp) beginAbsence(admittedAt int64) { cu.stored.ReadAt = min(admittedAt, cu.wall()) }
 
 // checkAbsence records whether the last read is so long ago that letters may have expired unread.
 func (cu *CatchUp) checkAbsence() {

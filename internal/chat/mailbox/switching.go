@@ -129,6 +129,9 @@ func (m *Mailbox) InitFromBase(base *wire.Base, secrets *mls.KeyPackageSecrets) 
 	}
 	m.backlog.setCursor(m.facts.State().Head.Index)
 	m.signals.markChanged()
+	if me := m.facts.State().Members[m.facts.Self()]; me != nil && m.boxes.HasAny() {
+		m.catchUp.beginAbsence(me.SinceMs)
+	}
 	if secrets != nil && len(m.boxes.stored.Boxes) > 0 {
 		stored, _ := secrets.MarshalBinary() // on failure, the history is requested later
 		m.requester.awaitResponse(wire.JoinSeed(stored))

@@ -260,3 +260,17 @@ func TestDenseNoHandoverToAnOwnDeviceThatIsClosed(t *testing.T) {
 		})
 	})
 }
+
+// Ana's second device finds its welcome when what she has posted for it has expired. It lacks no event of the group.
+func TestDenseLateSecondDeviceLearnsOfTheOtherChats(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, _, _ *visitor) {
+		w.goOut(after(day, ana), w.inviteOwnDevice)
+		w.goOut(after(time.Minute, w.visitors[4]), nil)
+		w.goOut(after(time.Hour, ana, ben), nil)
+		w.goOut(after(time.Hour, ana), w.sendPrivately)
+		for range 4 {
+			w.goOut(after(10*day, ana, ben), nil)
+		}
+		w.goOut(after(day, w.visitors[4]), nil)
+	})
+}
