@@ -1,6 +1,6 @@
 # The run with every test. It persists each step that passes, so that a later run on the same commit can resume.
 
-all_steps=(lint web reader short erasing long processes race browser webapp installed worlds racemail pure release systems nodes)
+all_steps=(lint web reader short erasing long processes race browser webapp installed worlds racemail pure release systems nodes drawn)
 
 # run_all runs the cheap steps first.
 run_all() {
@@ -8,18 +8,18 @@ run_all() {
   need page
   # The linters work while the tools are unpacked. If that fails, the step that needs them tries again, and says why.
   need tools wine android >/dev/null 2>&1 &
-  beside nodes worlds # nodes has new seeds after most changes, and so fails most often
+  beside drawn worlds # drawn has new seeds after most changes, and so fails most often
   for step in lint web reader short; do run $step; done
   # Not earlier: web writes web/dist. Each lane ends with a step that can use all processors.
-  beside racemail pure
+  beside nodes racemail pure
   beside release systems
   for step in erasing long processes race browser webapp; do run $step; done
   heading "waiting for the release"
   await "${lanes[2]}" release
   run installed
   heading "waiting for the steps beside the others"
-  await "${lanes[0]}" nodes worlds
-  await "${lanes[1]}" racemail pure
+  await "${lanes[0]}" drawn worlds
+  await "${lanes[1]}" nodes racemail pure
   await "${lanes[2]}" systems
   cat "$work"/beside-*.log
 }

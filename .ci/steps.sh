@@ -66,10 +66,13 @@ step_worlds() {
   DEMES_LONG=1 GOGC=400 go_test worlds -timeout 120m -count=1 -vet=off -p 1 -parallel 1 ./internal/sim ./docs/models
 }
 
-step_nodes() { # whole nodes in virtual time
-  # Each version of internal/ has dense worlds and families of its own. They are unused, and no other commit draws again.
+# Each version of internal/ has dense worlds and families of its own. They are unused, and no other commit draws again.
+step_drawn() {
   local first=$((16#$(git rev-parse HEAD:internal | cut -c1-7) * 100))
-  DEMES_SEEDS=$first-$((first + 39)) GOGC=400 go_test nodes-dense -timeout 60m -count=1 -vet=off ./internal/node/modeltest -run '^Test(DenseWorldsOweEverything|FamiliesFinishEverythingByPushes)$'
+  DEMES_SEEDS=$first-$((first + 39)) GOGC=400 go_test drawn -timeout 120m -count=1 -vet=off ./internal/node/modeltest -run '^Test(DenseWorldsOweEverything|FamiliesFinishEverythingByPushes)$'
+}
+
+step_nodes() { # whole nodes in virtual time
   DEMES_LONG=1 GOGC=400 go_test nodes -timeout 120m -count=1 -vet=off ./internal/node/modeltest
 }
 

@@ -93,7 +93,7 @@ func TestAllResumesOnOneCommit(t *testing.T) {
 	if ran := c.sh(1, "FAIL=race bash .ci/run all"); strings.Contains(ran, "lint") || strings.Contains(ran, "racemail") {
 		t.Errorf("it has repeated a step that had passed: %s", ran)
 	}
-	if ran := c.sh(0, "bash .ci/run all", "17 passed", "Failed at least once on this commit: race\n"); ran != "race" {
+	if ran := c.sh(0, "bash .ci/run all", "18 passed", "Failed at least once on this commit: race\n"); ran != "race" {
 		t.Errorf("it has run %q, want only the failed step", ran)
 	}
 	c.sh(1, "SKIP=pure bash .ci/run all pure", "SKIPPED, and not on the list: p Test_pure")
