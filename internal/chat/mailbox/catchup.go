@@ -122,13 +122,13 @@ func (cu *CatchUp) awaitsResend() bool {
 	return cu.stored.Resend != 0 && cu.wall()-cu.stored.ResendAt < serviceTimeout
 }
 
-// AwaitsMember reports whether this device may not sign, or cannot reach the newest box, until a member has answered
-// a request that a relay has.
+// AwaitsMember reports whether this device may not sign, has no keys, or cannot reach the newest box, until a member
+// has answered a request that has left.
 func (cu *CatchUp) AwaitsMember() bool {
 	isPosted := cu.stored.Resend != 0 && cu.numbering.Last >= uint64(cu.stored.ResendAt)
 	awaitsCheck := isPosted && !cu.facts.Checked()
 	hasHailed := cu.boxes.isLeftBehind() && slices.ContainsFunc(cu.boxes.stored.Leads, func(l *lead) bool { return l.isHailPosted })
-	return cu.boxes.IsOn() && (awaitsCheck || hasHailed)
+	return cu.boxes.IsOn() && (awaitsCheck || hasHailed || cu.rejoins.hasAsked())
 }
 
 // AwaitsHistoryOrKeys reports whether a relay has this device's request for either, and since when in Unix ms.

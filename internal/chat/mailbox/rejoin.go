@@ -113,6 +113,11 @@ func (rj *rejoins) keyFrameToPost(offer bool) *wire.Frame {
 	return f
 }
 
+// hasAsked reports whether this device needs keys, and a relay or a connected member has its request.
+func (rj *rejoins) hasAsked() bool {
+	return rj.keys.NeedsKeys() && (rj.posted != demes.Hash{} || rj.peers.AnyMemberConnected())
+}
+
 // recordPosted records that a relay has a frame about keys.
 func (rj *rejoins) recordPosted(f *wire.Frame) { rj.posted = demes.Sum(wire.Marshal(f)) }
 

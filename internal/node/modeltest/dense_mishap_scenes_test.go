@@ -2,6 +2,8 @@ package modeltest
 
 import (
 	"fmt"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,6 +30,58 @@ func TestDenseWelcomeOutlastsAFullDisk(t *testing.T) {
 			w.flag(ruleWelcome, ed, "is not in the group, although its disk has room again")
 		}
 	})
+}
+
+// Ed's disk has room for the link alone, and his request is posted all the same.
+func TestDenseGuestHasTheKeysOfItsRequest(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, _, _, _ *visitor) {
+		w.goOut(after(day, ben), w.inviteGuest)
+		ed := w.visitors[4]
+		w.goOut(after(time.Hour, ed).despite(mishap{operation: 3, inRequest: true, fullFor: wholeVisit, isFinal: true}), nil)
+		if ed.link != "" {
+			w.fatalf("the scene needs a link that is accepted")
+		}
+		w.goOut(after(time.Hour, ben), nil)
+		w.goOut(after(time.Hour, ed), func(*visitor) {
+			if keys := ed.view().Keys.State; keys != demes.KeysGood {
+				w.flag(ruleWelcome, ed, "shows its keys as %q", keys)
+			}
+		})
+	})
+}
+
+// Ed is in, and needs the only voter for his keys. Neither staying alone nor with Cy sends his text.
+func TestDenseMemberWithoutKeysIsNotAskedToStay(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, _, cy, _ *visitor) {
+		w.goOut(after(day, ben), w.inviteGuest)
+		ed := w.visitors[4]
+		w.goOut(after(time.Hour, ed), nil)
+		w.loseJoinKeys(ed)
+		w.goOut(after(time.Hour, ben), nil)
+		w.goOut(after(time.Hour, cy), nil)
+		w.goOut(after(time.Hour, ed, cy), w.sendText)
+		w.goOut(after(time.Hour, ed), func(*visitor) {
+			if keys := ed.view().Keys.State; keys != demes.KeysLost {
+				w.fatalf("the scene needs lost keys, not %q", keys)
+			}
+		})
+	})
+}
+
+// loseJoinKeys deletes the secrets from the stored joins of a device that is off.
+func (w *denseWorld) loseJoinKeys(v *visitor) {
+	stored, err := v.disk.openStore(w.log)
+	w.must(err)
+	defer stored.Close()
+	names, err := stored.ValueNames()
+	w.must(err)
+	for _, name := range names {
+		if strings.HasPrefix(name.String(), "join/") {
+			raw, err := stored.Value(name)
+			w.must(err)
+			w.must(stored.SetValue(name, regexp.MustCompile(`"keys":"[^"]*",`).ReplaceAll(raw, nil)))
+		}
+	}
 }
 
 func TestDenseLinkIsRefusedForAFullDisk(t *testing.T) {
