@@ -39,7 +39,7 @@ func scanScopeOf(c *chat.Chat) scanScope {
 	state, self := c.Facts().State(), c.Facts().Self()
 	return scanScope{
 		Line: state.Head.Line, First: max(c.Facts().Log().First(), 1), ReadsFrom: state.MayReadFrom(self),
-		IsOut: !state.IsMember(self) || c.Roster().Departed(self),
+		IsOut: c.Roster().HasExited(),
 	}
 }
 

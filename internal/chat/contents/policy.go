@@ -91,7 +91,7 @@ func (c *Contents) IsWithheld(e *demes.Event, index uint64) bool {
 		return false
 	}
 	// Hide an undecrypted event if this device has left the chat or may not read that far back.
-	if !c.facts.State().IsMember(c.facts.Self()) || c.roster.Departed(c.facts.Self()) {
+	if c.roster.HasExited() {
 		return true
 	}
 	return index != 0 && index < c.facts.State().MayReadFrom(c.facts.Self())

@@ -23,6 +23,12 @@ func (ro *Roster) IsOut(d demes.DeviceID) bool {
 		slices.ContainsFunc(ro.PendingRemovals(), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
 }
 
+// HasExited reports whether this device is no member, or its user has left. That leave may still be pending.
+func (ro *Roster) HasExited() bool {
+	self := ro.facts.self
+	return !ro.facts.state.IsMember(self) || ro.Departed(self) || ro.facts.phase == demes.PhaseLeft
+}
+
 // HasLeftFreely reports whether d is out only because its person has left. An offer that it has posted still counts.
 func (ro *Roster) HasLeftFreely(d demes.DeviceID) bool {
 	person := ro.PersonOf(d)
