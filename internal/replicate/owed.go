@@ -123,7 +123,7 @@ func (d *Drive) isPassedOn(in Chat, m Message, f *file) bool {
 	toAnybody := m.Event.Device == d.Self || f.size > d.Limits.Small
 	for device, peer := range in.Peers {
 		isNext := peer.Keeper || device != m.Event.Device && bytes.Compare(device[:], d.Self[:]) < 0
-		isStaying := peer.Keeper || peer.ReadsFrom != 0
+		isStaying := peer.Keeper || peer.ReadsFrom != 0 && !peer.IsOut
 		mayTakeOver := (toAnybody || isNext) && isStaying
 		if mayTakeOver && d.holds(source{device, m.Chat}, f.id) {
 			return true

@@ -79,6 +79,7 @@ type Peer struct {
 	Account   demes.AccountID
 	Keeper    bool
 	IsBrowser bool   // it can lose its files
+	IsOut     bool   // its leave or removal is known, even if that has not settled
 	JoinedMs  int64  // the log time of its admission
 	ReadsFrom uint64 // the first log index that it may read; 0: it is a keeper, or is leaving
 	Since     uint64 // the log index of its admission; a device that returns has a higher one

@@ -50,7 +50,7 @@ func replicationInfo(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
 	}
 	for d, m := range c.Facts().State().Members {
 		if !c.Roster().IsRevoked(d) {
-			peer := replicate.Peer{Account: m.Account, Since: m.SinceIndex, JoinedMs: m.SinceMs, IsBrowser: m.IsBrowser()}
+			peer := replicate.Peer{Account: m.Account, Since: m.SinceIndex, JoinedMs: m.SinceMs, IsBrowser: m.IsBrowser(), IsOut: c.Roster().IsOut(d)}
 			if !m.Leaving {
 				peer.ReadsFrom = c.Facts().State().MayReadFrom(d)
 			}
