@@ -121,6 +121,9 @@ func (x *Index) TrackBatch(b *journal.Batch) {
 	x.applyBatch(x.busy, b)
 }
 
+// Unstored returns the batch of the last TrackBatch, or nil.
+func (x *Index) Unstored() *journal.Batch { return x.unstored }
+
 // Invalidate empties the cache of edits and reactions. Call it when their order in the store has changed.
 func (x *Index) Invalidate() { clear(x.busy) }
 

@@ -216,11 +216,34 @@ func (vs *Views) NewestUnsettled(limit int) []demes.MessageView {
 		isUnlisted := e.ID.Device != vs.facts.Self() && vs.facts.Config().Planted.Has(planted.Unlisted)
 		return e.Kind != demes.KindMessage || isUnlisted
 	})
+	pending = append(vs.settling(), pending...)
 	out := []demes.MessageView{}
 	for _, e := range pending[max(0, len(pending)+len(unsent)-limit):] {
 		out = append(out, vs.Message(journal.Entry{Event: e}))
 	}
 	return append(out, unsent...)
+}
+
+// settling returns the messages that have settled, and that the store still has as pending. That lasts for as long as
+// the disk is full.
+func (vs *Views) settling() (events []*demes.Event) {
+	batch := vs.contents.index.Unstored()
+	if batch == nil {
+		return nil
+	}
+	for _, settled := range batch.Settled {
+		if settled.Event == nil || settled.Event.Kind != demes.KindMessage {
+			continue
+		}
+		stored, isStored, _ := vs.facts.Store().Event(vs.facts.ChatID(), settled.Event.ID) // an error ends the chat
+		if stored.Index != 0 {
+			return nil // a batch is stored as a whole
+		}
+		if isStored {
+			events = append(events, stored.Event)
+		}
+	}
+	return events
 }
 
 // outboxMessage returns the UI view of a message that is still in the outbox.

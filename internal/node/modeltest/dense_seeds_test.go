@@ -169,3 +169,14 @@ func TestSeedsOfMovesThatHaveFoundAFault(t *testing.T) {
 		t.Run(fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, seed, allDraws, planted.Bugs{})) })
 	}
 }
+
+func TestSeedsOfLeavesAndFullDisksThatHaveFoundAFault(t *testing.T) {
+	longtest.Only(t)
+	for fault, seed := range map[string]uint64{
+		"who has left is shown later messages as unread and unreadable":  15015727108,
+		"an author leaves its deleted file to a member who is leaving":   15015727119,
+		"a message that settles on a full disk is missing from the list": 15015727120,
+	} {
+		t.Run(fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, seed, allDraws, planted.Bugs{})) })
+	}
+}
