@@ -1,6 +1,7 @@
 package longtest
 
 import (
+	"flag"
 	"os/exec"
 	"strings"
 	"testing"
@@ -10,7 +11,9 @@ import (
 func RerunWithPlantedBugs(t *testing.T) {
 	t.Helper()
 	Only(t)
-	out, err := exec.CommandContext(t.Context(), "go", "test", "-v", "-count=1", "-vet=off", "-tags=planted", "-run", "^"+t.Name()+"$", ".").CombinedOutput()
+	// The time limit is that of this run, which may wait long for the processor.
+	timeout := "-timeout=" + flag.Lookup("test.timeout").Value.String()
+	out, err := exec.CommandContext(t.Context(), "go", "test", "-v", "-count=1", "-vet=off", timeout, "-tags=planted", "-run", "^"+t.Name()+"$", ".").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "--- PASS: "+t.Name()) {
 		t.Fatalf("%v\n%s", err, out)
 	}
