@@ -13,3 +13,9 @@ func TestPlantedBugsOfNodesAreCaught(t *testing.T) { longtest.RerunWithPlantedBu
 func TestPlantedBugsOfDenseWorldsAreCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
 
 func TestPlantedBugsOfFamiliesAreCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
+
+func TestPlantedHistoryForEveryGuestIsCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
+
+func TestPlantedWordOfARemovedMemberIsCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
+
+func TestPlantedLossInAMoveIsCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
