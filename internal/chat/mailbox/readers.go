@@ -8,7 +8,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Readers tracks what each other device has, and whether it still reads the mailbox.
@@ -83,10 +82,7 @@ func (rs *Readers) updateRecipients(postedIndex uint64) {
 		}
 		r, index := rs.recipient(d), member.SinceIndex
 		if rs.peers.IsConnected(d) {
-			index = max(index, rs.peers.SettledBy(d))
-			if head := wire.GetHead(rs.peers.Peer(d).Hosting().GetHead()); head.Line == state.Head.Line {
-				index = max(index, head.Index)
-			}
+			index = max(index, rs.peers.ReportedBy(d))
 		}
 		if rs.hosts.Online(d) {
 			index = max(index, rs.recent.indexOf(rs.reads.HeldBy(d)))

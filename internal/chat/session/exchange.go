@@ -66,6 +66,15 @@ func (ps *Peers) SettledBy(d demes.DeviceID) uint64 {
 	return min(head.Index, ps.facts.lines.SharedUpTo(head.Line, ps.facts.state.Head.Line))
 }
 
+// ReportedBy is like SettledBy, but also counts the head in d's last heartbeat. An idle peer reports it in no other way.
+func (ps *Peers) ReportedBy(d demes.DeviceID) uint64 {
+	head := wire.GetHead(ps.Peer(d).Hosting().GetHead())
+	if head.Line != ps.facts.state.Head.Line {
+		return ps.SettledBy(d)
+	}
+	return max(ps.SettledBy(d), head.Index)
+}
+
 // SendEvents queues events for a peer, batched into frames of at most wire.MaxBatch bytes. A larger event gets its
 // own frame.
 func (ps *Peers) SendEvents(to demes.DeviceID, events []*demes.Event) {

@@ -95,7 +95,7 @@ func (mc *MovingChats) describe(r *runner.Runner, c *chat.Chat) (move.Chat, erro
 	witnessed := c.Mailbox().Backlog().PostedIndex()
 	for _, d := range c.Peers().ConnectedPeers() {
 		if !c.Roster().IsMine(d) {
-			witnessed = max(witnessed, c.Peers().SettledBy(d))
+			witnessed = max(witnessed, c.Peers().ReportedBy(d))
 		}
 	}
 	prefs, _ := r.Feed.PrefsVersion()
