@@ -23,10 +23,10 @@ func (ro *Roster) IsOut(d demes.DeviceID) bool {
 		slices.ContainsFunc(ro.PendingRemovals(), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
 }
 
-// HasExited reports whether this device is no member, or its user has left. That leave may still be pending.
+// HasExited reports whether this device has left or was removed. Its own log may still list it.
 func (ro *Roster) HasExited() bool {
-	self := ro.facts.self
-	return !ro.facts.state.IsMember(self) || ro.Departed(self) || ro.facts.phase == demes.PhaseLeft
+	self, phase := ro.facts.self, ro.facts.phase
+	return !ro.facts.state.IsMember(self) || ro.Departed(self) || phase == demes.PhaseLeft || phase == demes.PhaseRemoved
 }
 
 // HasLeftFreely reports whether d is out only because its person has left. An offer that it has posted still counts.
