@@ -43,7 +43,7 @@ func (n *Node) openAccount() {
 	n.accountFile = accountfile.OpenUploader(accountfile.Config{Values: n.store, Me: n.me, Account: file, OnChanged: publishAccount, Now: n.now, Log: n.log})
 	n.linker = devices.NewLinker(devices.LinkerConfig{
 		Account: n.ownAccount(), Addresses: n.ownChats.LinkAddresses, Chats: n.ownChats.AllJoinInfo, Relays: n.ownChats.LinkRelays, Mail: n.mail, Values: n.store,
-		Publish: n.hub.Publish, Now: n.now, Log: n.log,
+		IsBrowser: n.cfg.Browser, Publish: n.hub.Publish, Now: n.now, Log: n.log,
 	})
 	moving := account.NewMovingChats(account.MovingChatsConfig{
 		Me: n.me, Revocations: n.revocations, Store: n.store, Chats: n.chats, Directory: n.directory, Hub: n.hub, Network: n.transport,

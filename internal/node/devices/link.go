@@ -25,6 +25,7 @@ const (
 // LinkerConfig holds the dependencies of a Linker.
 type LinkerConfig struct {
 	Account
+	IsBrowser bool
 	// Addresses returns where a new device can dial this one. It may take some seconds.
 	Addresses func(context.Context) []string
 	// Chats returns what a new device needs to join the user's chats.
@@ -103,6 +104,9 @@ func (l *Linker) newLink(ctx context.Context, options linkOptions) (link string,
 		ttl = mailLinkTTL
 	}
 	addresses := l.cfg.Addresses(ctx)
+	if l.cfg.IsBrowser && len(addresses)+len(relays) == 0 { // an installed device can still be found in its network
+		return "", time.Time{}, demes.Problem(demes.CodeWrongPhase, "None of your chats has a server", "Save a backup file instead.")
+	}
 	secret := make([]byte, 16)
 	_, _ = rand.Read(secret) // never fails
 	expires = time.UnixMilli(l.cfg.Now().Wall).Add(ttl)
