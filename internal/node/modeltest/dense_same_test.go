@@ -3,6 +3,7 @@ package modeltest
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -44,6 +45,7 @@ func (w *denseWorld) belongingsOf(v *visitor) belongings {
 		messages, err := v.messages(id)
 		w.must(err)
 		for _, m := range messages {
+			m.OnlyHere = m.OnlyHere && !chat.Notes // there it only counts the person's devices
 			w.addMessage(all, v, id, m)
 		}
 		imports, err := v.ListImports(ctx, id)
@@ -129,8 +131,24 @@ func (w *denseWorld) judgeSuccession() {
 	}
 	w.keepToOneself(old)
 	w.pass(2 * time.Minute) // the devices of a person agree, and all fetch what they will
-	if next := w.moveAndCompare(old); next != nil {
+	if old.isBrowser() && !old.isInSharedChat() {
+		w.judgeRefusedMove(old)
+		w.restoreAndCompare(old)
+	} else if next := w.moveAndCompare(old); next != nil {
 		w.restoreAndCompare(next)
+	}
+}
+
+// isInSharedChat reports whether a running device is a member of a chat besides its notes.
+func (v *visitor) isInSharedChat() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(v.chats())), func(chat demes.ChatView) bool { return chat.Phase == demes.PhaseLive && !chat.Notes })
+}
+
+// judgeRefusedMove checks that a browser without a server says so, and makes no link (docs/phones.md#move-to-a-new-phone).
+func (w *denseWorld) judgeRefusedMove(v *visitor) {
+	_, _, err := v.BeginMove(ctx)
+	if !errors.Is(err, &demes.Error{Code: demes.CodeWrongPhase}) {
+		w.flag(ruleSame, v, "has no server, and begins a move with the error %v", err)
 	}
 }
 

@@ -3,10 +3,12 @@ package modeltest
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"testing/cryptotest"
 	"testing/synctest"
+	"time"
 
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
@@ -159,15 +161,41 @@ func TestTwoWelcomesWaitForAFullDisk(t *testing.T) {
 func TestSeedsOfMovesThatHaveFoundAFault(t *testing.T) {
 	longtest.Only(t)
 	for fault, seed := range map[string]uint64{
-		"the copy of a left chat shows an unsent message as sent":           6,
-		"a new device shows an edit that the members have refused":          20,
-		"a browser cannot pass its only vote without a server":              26234866502,
-		"the copy of a chat shows a message from after the removal as sent": 26234866510,
-		"a new device forgets who has had a file and deleted it":            26234866512,
-		"the copy of a chat lacks the receipts of a pending message":        26234866527,
+		"the copy of a left chat shows an unsent message as sent":            6,
+		"a new device shows an edit that the members have refused":           20,
+		"a browser cannot pass its only vote without a server":               26234866502,
+		"the copy of a chat shows a message from after the removal as sent":  26234866510,
+		"a new device forgets who has had a file and deleted it":             26234866512,
+		"the copy of a chat lacks the receipts of a pending message":         26234866527,
+		"a browser without a server makes a link that nobody can use":        22245101427,
+		"a device that knows of its removal from mail counts later messages": 22245101428,
 	} {
 		t.Run(fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, seed, allDraws, planted.Bugs{})) })
 	}
+}
+
+// Ben hosts none of his private chats. His old device can get the new one's admission from elsewhere than the host, who
+// then reports its log only in heartbeats. That depends on the scheduling, and happens in one world of five.
+func TestAMoveLearnsThatAnIdleHostHasTheLog(t *testing.T) {
+	playSeeds(t, []uint64{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}, func(t *testing.T, seed uint64) (findings []string) {
+		cryptotest.SetGlobalRandom(t, seed)
+		synctest.Test(t, func(t *testing.T) {
+			w := newDenseWorld(t, seed, mailSetup{browser: "Ana1"}, planted.Bugs{})
+			for _, v := range w.visitors[1:] {
+				w.goOut(after(time.Hour, v), w.sendPrivately)
+			}
+			for _, v := range slices.Repeat(w.visitors, 3) {
+				w.goOut(after(time.Hour, v), nil)
+			}
+			for _, v := range w.visitors {
+				w.open(v)
+			}
+			w.pass(2 * time.Minute)
+			w.moveAndCompare(w.visitors[0])
+			findings = w.findings
+		})
+		return findings
+	})
 }
 
 func TestSeedsOfLeavesAndFullDisksThatHaveFoundAFault(t *testing.T) {
