@@ -46,6 +46,7 @@ async function writeAndReport(texts) {
   const field = document.querySelector('.composer-field')
   field.focus()
   for (const text of texts) {
+    field.dispatchEvent(new InputEvent('beforeinput')) // a keyboard sends that, and execCommand does not
     document.execCommand('insertText', false, text)
     await new Promise(requestAnimationFrame)
     field.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))
