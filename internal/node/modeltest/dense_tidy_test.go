@@ -188,3 +188,19 @@ func TestDenseLeaverHandsOverItsFileFirst(t *testing.T) {
 		w.goOut(after(time.Hour, ben), func(*visitor) { w.requireFile(ben, id, content) })
 	})
 }
+
+// Ben answers Cy's request for files, and is away until her receipt has expired. By then she has deleted them.
+func TestDenseFileIsNotRepeatedForWhoHadItAndTidiedUp(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, cy, di *visitor) {
+		for range 3 {
+			w.goOut(after(time.Hour, ana), w.sendFile)
+		}
+		w.goOut(after(time.Hour, ben, di), nil)
+		w.goOut(after(12*day, ben), nil)
+		w.goOut(after(6*day, cy), nil)
+		w.goOut(after(time.Hour, ben), nil)
+		w.goOut(after(time.Hour, ana, cy, di), nil)
+		w.goOut(after(time.Hour, cy), w.clearHistory)
+		w.pass(15 * day)
+	})
+}

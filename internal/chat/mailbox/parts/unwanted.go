@@ -11,7 +11,7 @@ import (
 )
 
 // A request is served for half a year. So a device that has deleted the file's message withdraws it, and does that
-// again if a later copy shows that the holder has missed it.
+// again if a later copy shows that the holder has missed the withdrawal, or the receipt that stood in for it.
 
 // unwanted is a file that this device has requested, and no longer takes.
 type unwanted struct {
@@ -20,14 +20,19 @@ type unwanted struct {
 	WithdrawnAt timing.Wall `json:",omitempty"` // 0: the withdrawal is due
 }
 
-// addUnwanted schedules a withdrawal if others may still serve a request for a deleted file.
+// addUnwanted records a deleted file that this device has requested. Its withdrawal is due, unless a receipt has already
+// closed the request.
 func (m *Planner) addUnwanted(id demes.Hash, r *fileRecord) {
-	isOpen := r.Asked != 0 && (r.Asks > 0 || r.Confirmed == 0)
-	if !isOpen || len(m.stored.Unwanted) >= wire.MaxFileIDs {
+	if r.Asked == 0 {
 		return
 	}
+	added := unwanted{ID: id, AskedAt: r.Asked}
+	isConfirmed := r.Asks == 0 && r.Confirmed >= r.lastPrompt()
+	if isConfirmed {
+		added.WithdrawnAt = r.ReceiptAt
+	}
 	at, _ := slices.BinarySearchFunc(m.stored.Unwanted, id, func(u unwanted, id demes.Hash) int { return slices.Compare(u.ID[:], id[:]) })
-	m.stored.Unwanted = slices.Insert(m.stored.Unwanted, at, unwanted{ID: id, AskedAt: r.Asked})
+	m.stored.Unwanted = slices.Insert(m.stored.Unwanted, at, added)
 }
 
 // pruneUnwanted deletes the records of requests that have timed out, and of files that a message has again.
