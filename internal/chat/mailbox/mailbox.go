@@ -258,12 +258,17 @@ func (m *Mailbox) Save() {
 // hasEnded reports whether this device is done with the chat's store-and-forward relays, because it has left the
 // chat or was removed.
 func (m *Mailbox) hasEnded() bool {
+	if m.facts.Gone() {
+		return true
+	}
 	me := m.facts.State().Members[m.facts.Self()]
-	hasLeft := me != nil && me.Leaving
-	nothingToPost := !m.boxes.enabled || m.backlog.stored.Order >= m.facts.State().Head.Index
+	if me == nil || !me.Leaving {
+		return false
+	}
 	// A device that has announced its departure does not wait for its removal, because a departing Raft voter may
 	// never be removed.
-	return m.facts.Gone() || hasLeft && nothingToPost
+	isPosted := m.backlog.stored.Order >= m.facts.State().Head.Index
+	return !m.boxes.enabled || isPosted && !m.readers.awaitsWitness()
 }
 
 // Deadline returns the time at which Review and Save must next be called, in monotonic ms, or 0 if the chat has no

@@ -135,6 +135,26 @@ func (rs *Readers) holds(d demes.DeviceID, r *recipient, id demes.EventID, index
 	return knownByLetter || rs.peers.IsConnected(d) && rs.peers.Peer(d).Holds()[id.Device] >= id.Seq
 }
 
+// awaitsWitness reports whether no remaining member has this device's last event, and one may still read it. An only
+// voter settles its leave on its own word, and then nobody else can repeat it.
+func (rs *Readers) awaitsWitness() (awaits bool) {
+	last := demes.EventID{Device: rs.facts.Self(), Seq: rs.lastSeqOf(rs.facts.Self())}
+	entry, isStored, _ := rs.facts.Store().Event(rs.facts.ChatID(), last) // an error ends the chat
+	if !isStored {
+		return false
+	}
+	for d, r := range rs.stored.Recipients {
+		if rs.roster.IsOut(d) {
+			continue
+		}
+		if rs.holds(d, r, last, entry.Index) {
+			return false
+		}
+		awaits = awaits || rs.isExpected(d, r)
+	}
+	return awaits
+}
+
 // hasArrived reports whether a member has written a letter, or has got an entry, since it was added.
 func (rs *Readers) hasArrived(d demes.DeviceID) bool {
 	r, member := rs.stored.Recipients[d], rs.facts.State().Members[d]

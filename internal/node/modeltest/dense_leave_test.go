@@ -80,3 +80,16 @@ func TestDenseLeaveWaitsForAFileOfWhichItLearnsLate(t *testing.T) {
 		w.goOut(after(time.Hour, phone, ben), func(*visitor) { w.requireLeaving(phone, ben) })
 	})
 }
+
+// Di continues the chat alone, so her leave settles on her own word. Her letters have expired when the others come.
+func TestDenseLeaveThatSettledAloneIsRepeated(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, cy, di *visitor) {
+		w.goOut(after(day, di), func(*visitor) {
+			w.must(di.ContinueChat(ctx, w.chat, []demes.DeviceID{ben.id, ana.id, cy.id}))
+			w.pass(time.Minute)
+			w.leave(di)
+			w.pass(time.Minute)
+		})
+		w.pass(15 * day)
+	})
+}

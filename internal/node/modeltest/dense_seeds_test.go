@@ -204,6 +204,7 @@ func TestSeedsOfLeavesAndFullDisksThatHaveFoundAFault(t *testing.T) {
 		"who has left is shown later messages as unread and unreadable":  15015727108,
 		"an author leaves its deleted file to a member who is leaving":   15015727119,
 		"a message that settles on a full disk is missing from the list": 15015727120,
+		"a voter who has left in a line of its own never repeats that":   1116517016,
 	} {
 		t.Run(fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, seed, allDraws, planted.Bugs{})) })
 	}
