@@ -2,6 +2,7 @@ package chat
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -148,6 +149,23 @@ func titleFromMembers(c *Chat) string {
 // FormerTitle builds a display title from the names of the other people who used to be in the chat. It returns ""
 // if none is known.
 func (c *Chat) FormerTitle() string { return demes.NamesTitle(formerPeople(c)) }
+
+// GuestTitle builds a display title from the guests of the log's invites by name, also of expired ones. It returns "" if
+// there are none.
+func (c *Chat) GuestTitle() string {
+	names := map[string]string{}
+	for _, invite := range c.facts.State().Invites {
+		if invite.GuestName != "" {
+			account := invite.Guest.String()
+			names[account] = max(names[account], invite.GuestName) // independent of the map's order
+		}
+	}
+	var people []demes.PersonView
+	for _, account := range slices.Sorted(maps.Keys(names)) {
+		people = append(people, demes.PersonView{Account: account, Name: names[account]})
+	}
+	return demes.NamesTitle(people)
+}
 
 // formerPeople returns the people, other than the user, who have a device that is no longer in the chat.
 func formerPeople(c *Chat) (people []demes.PersonView) {

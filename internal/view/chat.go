@@ -24,7 +24,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 		v.ServerOffer = nil
 	}
 	if v.Title == "" { // the chat has no other members
-		v.Title = cmp.Or(demes.NamesTitle(v.Invited), c.FormerTitle())
+		v.Title = cmp.Or(demes.NamesTitle(v.Invited), c.FormerTitle(), c.GuestTitle()) // a backup has invites, but no offers
 	}
 	if v.Title == "" {
 		v.Title, v.Empty = demes.EmptyTitle, true

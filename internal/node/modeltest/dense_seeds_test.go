@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 )
@@ -196,6 +197,33 @@ func TestAMoveLearnsThatAnIdleHostHasTheLog(t *testing.T) {
 		})
 		return findings
 	})
+}
+
+// Di opens a private chat with Ben, who has not come when she saves her backup.
+func TestDenseWaitingPrivateChatKeepsItsNameInABackup(t *testing.T) {
+	for name, movesFirst := range map[string]bool{"of its founder": false, "after a move": true} {
+		t.Run(name, func(t *testing.T) {
+			longtest.Only(t)
+			cryptotest.SetGlobalRandom(t, 0)
+			synctest.Test(t, func(t *testing.T) {
+				w := newDenseWorld(t, 0, mailSetup{meets: true}, planted.Bugs{})
+				di := w.visitors[3]
+				w.open(di)
+				w.chatID(di.Message(ctx, "", []demes.AccountID{w.ben.account}))
+				w.pass(glance)
+				if movesFirst {
+					w.open(w.visitors[1])
+					w.open(w.visitors[2])
+					w.pass(2 * time.Minute)
+					di = w.moveAndCompare(di)
+				}
+				if di != nil {
+					w.restoreAndCompare(di)
+				}
+				reportDense(t, w.findings)
+			})
+		})
+	}
 }
 
 func TestSeedsOfLeavesAndFullDisksThatHaveFoundAFault(t *testing.T) {
