@@ -45,10 +45,11 @@ func newFeedReader(t *testing.T, title string) *feedReader {
 		Store:      r.store, Me: me, Verified: orPanic(profile.OpenVerified(r.store)), Consent: orPanic(profile.OpenConsent(r.store, me.Account, nil)),
 		ServerRequest: func(demes.ChatID) *demes.ServerRequestView { return nil },
 		Hub:           live.NewHub(), Invited: func(demes.ChatID) []demes.PersonView { return r.invited },
-		MailSettings: func() demes.NetworkSettings { return demes.NetworkSettings{} },
-		IsMoving:     func() bool { return false },
-		Offers:       func(demes.ChatID) view.Offers { return view.Offers{} },
-		Now:          func() demes.Now { return r.now }, Log: slog.New(slog.DiscardHandler),
+		MailSettings:   func() demes.NetworkSettings { return demes.NetworkSettings{} },
+		IsBeingFounded: func(demes.ChatID) bool { return false },
+		IsMoving:       func() bool { return false },
+		Offers:         func(demes.ChatID) view.Offers { return view.Offers{} },
+		Now:            func() demes.Now { return r.now }, Log: slog.New(slog.DiscardHandler),
 	}
 	own := session.Config{Key: me.Key, Cert: me.Cert, Log: r.store, Rand: rand.Uint64, Salt: func() (salt [16]byte) { return salt }}
 	r.chat = orPanic(chat.Create(own, r.now, title, "Ann", [16]byte{}, nil))

@@ -157,9 +157,10 @@ func (n *Node) openFeeds() (err error) {
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
 		Invited: n.offers.Of, ServerRequest: n.serverRequests.View, IsKnown: n.directory.SharesAcceptedChat, IsMoving: n.mover.IsActive,
 		HasDropped: n.serverChecker.HasDropped, IsUp: n.links.IsUp, Path: n.transport.Path, IsUnreachable: n.transport.IsUnreachable,
-		Offers:       func(id demes.ChatID) view.Offers { return view.Offers(n.offers.ProgressOf(id)) },
-		MailSettings: func() demes.NetworkSettings { return n.mail.FillSettings(demes.NetworkSettings{}) },
-		StayAwake:    n.cfg.StayAwake, WakeChats: n.chats.WakeAll, PersistsCodes: n.cfg.Gradual != nil, Now: n.now, Log: n.log,
+		Offers:         func(id demes.ChatID) view.Offers { return view.Offers(n.offers.ProgressOf(id)) },
+		IsBeingFounded: n.Founder.IsBeingFounded,
+		MailSettings:   func() demes.NetworkSettings { return n.mail.FillSettings(demes.NetworkSettings{}) },
+		StayAwake:      n.cfg.StayAwake, WakeChats: n.chats.WakeAll, PersistsCodes: n.cfg.Gradual != nil, Now: n.now, Log: n.log,
 	})
 	return err
 }

@@ -13,6 +13,7 @@ import (
 // changed, it also sends them to the UI.
 func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	v := c.View()
+	f.premature.Store(f.IsPremature(&v))
 	if f.problem != nil {
 		v.Problem = f.problem
 	}

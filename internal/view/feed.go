@@ -29,7 +29,7 @@ const (
 )
 
 // Feed presents one chat to the UI: it builds the chat's view and publishes live events. Only the chat's goroutine
-// may use it, except for Last, Hide and Hidden.
+// may use it, except for Last, Hide, Hidden and IsPremature.
 type Feed struct {
 	cfg        *Config
 	all        *Feeds
@@ -47,6 +47,7 @@ type Feed struct {
 	unarrived  int          // how many accounts the last view has left out; see offers.go
 	claimsSeen *anew.Claims // from which the last view has its successor
 	hidden     atomic.Bool  // the user has deleted the chat, so no events are published
+	premature  atomic.Bool  // IsPremature of the last view
 
 	mu   sync.Mutex
 	last demes.ChatView // the most recently built view; all that remains of a stopped chat
@@ -74,6 +75,12 @@ func (f *Feed) Hide() (wasShown bool) {
 
 // Hidden reports whether the user has deleted the chat.
 func (f *Feed) Hidden() bool { return f.hidden.Load() }
+
+// IsPremature reports whether a view shows a lobby that the chat's founding only passes through. The UI does not
+// learn of the chat before it has started, however long a kill or a full disk delays that.
+func (f *Feed) IsPremature(v *demes.ChatView) bool {
+	return v.Phase == demes.PhaseLobby && f.cfg.IsBeingFounded(f.id)
+}
 
 // Publish sends the UI the updates and user notifications that result from one step of the chat's state machine.
 // out is the step's output: what was persisted, and what has changed.
@@ -159,9 +166,9 @@ func (f *Feed) ShowTyping(c *chat.Chat, d demes.DeviceID) {
 	}
 }
 
-// publish sends an update about this chat to the UI, unless the user has deleted the chat.
+// publish sends an update about this chat to the UI, unless the chat is deleted or premature.
 func (f *Feed) publish(e demes.LiveEvent) {
-	if f.hidden.Load() {
+	if f.hidden.Load() || f.premature.Load() {
 		return
 	}
 	e.Chat = f.id.String()

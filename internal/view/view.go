@@ -43,6 +43,8 @@ type Config struct {
 	Invited func(demes.ChatID) []demes.PersonView
 	// ServerRequest returns the server that is being added to a chat, or nil.
 	ServerRequest func(demes.ChatID) *demes.ServerRequestView
+	// IsBeingFounded reports whether a chat's founding has steps left, which the node takes by itself.
+	IsBeingFounded func(demes.ChatID) bool
 	// HasDropped reports whether a server has dropped a chat.
 	HasDropped func(id demes.ChatID, keeper demes.DeviceID) bool
 	// Offers returns how far the invitations of the people in Invited have got.

@@ -94,6 +94,11 @@ func (f *Founder) foundByPlan(ctx context.Context, plan *founding) (demes.ChatVi
 	return f.finishFounding(ctx, plan)
 }
 
+// IsBeingFounded reports whether a chat has an unfinished plan.
+func (f *Founder) IsBeingFounded(id demes.ChatID) bool {
+	return slices.ContainsFunc(f.foundings.list(), func(plan *founding) bool { return plan.Chat == id })
+}
+
 // ResumeFoundings finishes the plans that were interrupted.
 func (f *Founder) ResumeFoundings(ctx context.Context) {
 	for _, plan := range f.foundings.list() {

@@ -120,6 +120,12 @@ func (w *denseWorld) outlastMishap(o outing) {
 	w.repair(v)
 	w.look(o)
 	w.judgeOnce(v)
+	if o.ending.isEarly() || !v.isRunning() {
+		return
+	}
+	for _, title := range v.storedLobbies() {
+		w.flag(ruleOnce, v, "has not finished founding %q", title)
+	}
 }
 
 // judgeOnce checks that a device shows no message twice, and no chat whose founding has stopped.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/courier"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/runner"
 	"github.com/demes-chat/demes/internal/node/servers"
@@ -34,6 +35,7 @@ type device struct {
 	owner        *person
 	id           demes.DeviceID
 	disk         *disk
+	store        journal.Store // of its latest start
 	endpoint     atomic.Pointer[transporttest.Endpoint]
 	offline      atomic.Bool               // it has no network, also after a restart
 	frozenAt     atomic.Pointer[demes.Now] // its clock while it is suspended
@@ -124,7 +126,7 @@ func (d *device) open() error {
 	if err != nil {
 		return errors.Join(err, files.Close(), profile.Close())
 	}
-	d.Node, d.clock = n, clock
+	d.Node, d.clock, d.store = n, clock, profile
 	d.id, err = demes.ParseDeviceID(n.Describe().Device)
 	if err != nil {
 		return err

@@ -120,10 +120,12 @@ func (o *ChatOps) ChatsSharingMailbox(ctx context.Context, id demes.ChatID) ([]s
 func (o *ChatOps) Chats(ctx context.Context) ([]demes.ChatView, error) {
 	out := []demes.ChatView{}
 	for _, r := range o.cfg.Chats.All() {
-		if v, err := o.Chat(ctx, r.ID); err == nil {
-			out = append(out, v)
-		} else if !runner.IsUnknownChat(err) {
+		v, err := o.Chat(ctx, r.ID)
+		if err != nil && !runner.IsUnknownChat(err) {
 			return nil, err
+		}
+		if err == nil && !r.Feed.IsPremature(&v) {
+			out = append(out, v)
 		}
 	}
 	return out, nil

@@ -81,6 +81,9 @@ func (o *ChatOps) StartAlone(ctx context.Context, id demes.ChatID) (v demes.Chat
 		if v, err = o.Chat(ctx, id); err != nil || v.Phase != demes.PhaseLobby {
 			return v, err
 		}
+		if err := o.cfg.Chats.Mutate(ctx, id, func(*chat.Chat, demes.Now) error { return nil }); err != nil {
+			return v, err // the chat has stopped, or cannot persist its start
+		}
 		select {
 		case <-changed:
 		case <-r.Done():

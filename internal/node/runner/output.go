@@ -154,6 +154,7 @@ func (r *Runner) handleStorageError(out *session.Output, err error) {
 	if first {
 		r.cfg.Log.Error("a chat cannot be stored, and waits", "chat", r.ID.Short(), "err", err)
 		r.Feed.ShowMembers(r.chat)
+		r.notifyWatchers()
 	}
 }
 

@@ -66,7 +66,7 @@ type Runner struct {
 	running    latch          // the first turn has ended
 
 	mu      sync.Mutex
-	changed chan struct{} // closed and replaced when the members or their admissions change
+	changed chan struct{} // see WatchMembers
 
 	backpressure backpressure
 
@@ -283,6 +283,7 @@ func (r *Runner) fail(why error) {
 	r.forEachPart(Part.Fail)
 	r.contacts.links.Close()
 	r.Feed.Stop(brokenError(why).View())
+	r.notifyWatchers()
 }
 
 // turn runs one iteration of the event loop. It feeds all queued input to the chat's state machine, and performs
@@ -421,14 +422,15 @@ func (r *Runner) failOperations(ops []*operation, err error) {
 	}
 }
 
-// WatchMembers returns a channel that is closed when the chat's members or pending join requests change.
+// WatchMembers returns a channel that is closed when the chat's members or pending join requests change, or when the
+// chat stalls or stops on an error.
 func (r *Runner) WatchMembers() <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.changed
 }
 
-// notifyWatchers wakes all goroutines that wait for a change of the chat's members or pending join requests.
+// notifyWatchers wakes all goroutines that wait on WatchMembers.
 func (r *Runner) notifyWatchers() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
