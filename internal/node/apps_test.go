@@ -22,6 +22,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
@@ -374,7 +375,12 @@ func TestRealtimeReachesWhoListensToTheSameApp(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
-		time.Sleep((keys.FirstRefreshDelay+keys.RefreshJitter)*time.Millisecond + time.Minute) // the council takes Bo in, and he renews his keys
+		// The council takes Bo in, and both renew their keys. The first renewal restarts the delay of the second, which
+		// may then have to wait for the gap.
+		time.Sleep((2*(keys.FirstRefreshDelay+keys.RefreshJitter)+ledger.RefreshGap+keys.RefreshJitter)*time.Millisecond + time.Minute)
+		if epoch := ann.chat(id).Epoch; epoch != 3 {
+			t.Fatalf("the epoch is %d, so a renewal is still to come", epoch)
+		}
 		head := ann.chat(id).Head
 		says(apps[0], "before he listens")
 		_, next, _ := bo.ListenRealtime(ctx, id, apps[0], 0)
