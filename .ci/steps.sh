@@ -137,7 +137,9 @@ step_browser() {
 step_webapp() { # the browser app: through its page, then its worker alone, then the store on its file system
   need tools page relay program site last_site
   cd web
-  DEMES_SITE="$work/site" DEMES_LAST_RELEASE="$work/last" browser_test webapp --grep webapp/ --workers 2
+  # Alone: a call of four browsers fills two processors, and a browser that gets no time is dropped from it.
+  DEMES_SITE="$work/site" browser_test webapp-calls --grep webapp/calls
+  DEMES_SITE="$work/site" DEMES_LAST_RELEASE="$work/last" browser_test webapp --grep webapp/ --grep-invert webapp/calls --workers 2
   roomy offline timeout 15m node e2e/wasm/bridge.mjs
   roomy offline timeout 15m node e2e/wasm/store.mjs
 }
