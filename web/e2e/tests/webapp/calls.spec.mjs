@@ -46,7 +46,7 @@ async function inBrowser(setting, link, name, tone, kind) {
 
 const allOnline = (callers) => Promise.all(callers.map(({ page }) => page.getByText(`${callers.length} of ${callers.length} online`).first().waitFor()))
 
-const dropsTileOfBen = ({ page }) => page.locator('.call-tile', { hasText: 'Ben' }).waitFor({ state: 'detached' })
+const tilesOfBen = ({ page }) => page.locator('.call-tile', { hasText: 'Ben' }).count()
 
 const seesPicture = ({ page, name }) => eventually(`${name} sees a picture`, () =>
   page.locator('.call-tile:not([data-own]) video').evaluateAll((all) => all.some((video) => video.videoWidth > 0 && video.currentTime > 0)))
@@ -88,7 +88,7 @@ test('two browsers and two installed members hear each other', { tag: '@chromium
   await alice.command('member', 'remove', 'Ben')
   await new Promise((resolve) => { setTimeout(resolve, 2000) }) // the promised time
   assert.deepEqual(await tonesAt(ben, four), [])
-  await Promise.all([cleo, ...installed].map(dropsTileOfBen))
+  assert.deepEqual(await Promise.all([cleo, ...installed].map(tilesOfBen)), [0, 0, 0])
   await allHear(cleo, ...installed)
 }))
 
