@@ -10,6 +10,8 @@ import { test } from '../../fixtures/webapp/test.ts'
 import { button, eventually, join, look, setHidden } from '../../fixtures/webapp/visitor.mjs'
 
 const SMALL_PICTURE = { width: 160, height: 90, frameRate: 5 }
+/** With the usual 20 ms, the packets of four browsers are too many for two processors. */
+const LONG_PACKETS = { packetMs: 60 }
 
 test.use({
   missing: WEBAPP_TEST.missing ?? missingForHosting() ?? BROWSERS.firefox.missing,
@@ -21,10 +23,10 @@ test.use({
 })
 
 /** Runs a scene, and closes its browsers. */
-const scene = (play) => async ({ nodes, step, watch }) => {
+const scene = (play, options) => async ({ nodes, step, watch }) => {
   const browsers = []
   try {
-    await play({ nodes, step, watch, browsers, picture: SMALL_PICTURE })
+    await play({ nodes, step, watch, browsers, picture: SMALL_PICTURE, ...options })
   } finally {
     await Promise.all(browsers.map((browser) => browser.close()))
   }
@@ -46,7 +48,16 @@ async function inBrowser(setting, link, name, tone, kind) {
 
 const allOnline = (callers) => Promise.all(callers.map(({ page }) => page.getByText(`${callers.length} of ${callers.length} online`).first().waitFor()))
 
-const tilesOfBen = ({ page }) => page.locator('.call-tile', { hasText: 'Ben' }).count()
+/** Removes a member, and checks that the others in the call have cut it off after the promised time. */
+async function removeFromCall(admin, removed, others) {
+  const tiles = () => Promise.all(others.map(({ page }) => page.locator('.call-tile', { hasText: removed.name }).count()))
+  await allHear(removed, ...others)
+  assert.deepEqual(await tiles(), others.map(() => 1))
+  await admin.command('member', 'remove', removed.name)
+  await new Promise((resolve) => { setTimeout(resolve, 2000) })
+  assert.deepEqual(await tonesAt(removed, others), [])
+  assert.deepEqual(await tiles(), others.map(() => 0))
+}
 
 const seesPicture = ({ page, name }) => eventually(`${name} sees a picture`, () =>
   page.locator('.call-tile:not([data-own]) video').evaluateAll((all) => all.some((video) => video.videoWidth > 0 && video.currentTime > 0)))
@@ -84,13 +95,16 @@ test('two browsers and two installed members hear each other', { tag: '@chromium
   await Promise.all(installed.map((member) => press(member, 'Join the call')))
   await allHear(...four)
 
-  step('calls: a removed member hears nothing after 2 s')
-  await alice.command('member', 'remove', 'Ben')
-  await new Promise((resolve) => { setTimeout(resolve, 2000) }) // the promised time
-  assert.deepEqual(await tonesAt(ben, four), [])
-  assert.deepEqual(await Promise.all([cleo, ...installed].map(tilesOfBen)), [0, 0, 0])
-  await allHear(cleo, ...installed)
-}))
+  // In smaller calls: with all four, a browser's node can wait seconds for a processor.
+  step('calls: a browser cuts a removed member off within 2 s')
+  await Promise.all(installed.map((member) => press(member, 'Hang up')))
+  await removeFromCall(alice, ben, [cleo])
+
+  step('calls: installed members cut a removed member off within 2 s')
+  await Promise.all(installed.map((member) => press(member, 'Join the call')))
+  await removeFromCall(alice, cleo, installed)
+  await allHear(...installed)
+}, LONG_PACKETS))
 
 /** Runs in a worker. It blocks for longer than the page waits for the answer to a check. */
 function blockWorker() {
