@@ -10,8 +10,11 @@ import { test } from '../../fixtures/webapp/test.ts'
 import { button, eventually, join, look, setHidden } from '../../fixtures/webapp/visitor.mjs'
 
 const SMALL_PICTURE = { width: 160, height: 90, frameRate: 5 }
-/** With the usual 20 ms, the packets of four browsers are too many for two processors. */
-const LONG_PACKETS = { packetMs: 60 }
+/** For four browsers, which fill two processors. */
+const CROWDED = {
+  packetMs: 60, // instead of 20
+  preferences: { 'media.peerconnection.ice.trickle_grace_period': 90_000 }, // signals get slow, and Firefox would wait only 5 s for a candidate
+}
 
 test.use({
   missing: WEBAPP_TEST.missing ?? missingForHosting() ?? BROWSERS.firefox.missing,
@@ -104,7 +107,7 @@ test('two browsers and two installed members hear each other', { tag: '@chromium
   await Promise.all(installed.map((member) => press(member, 'Join the call')))
   await removeFromCall(alice, cleo, installed)
   await allHear(...installed)
-}, LONG_PACKETS))
+}, CROWDED))
 
 /** Runs in a worker. It blocks for longer than the page waits for the answer to a check. */
 function blockWorker() {
