@@ -86,7 +86,7 @@ async function returnByWords({ link, ana, dan, step }, fresh) {
   await form.getByLabel('Device link or 24 words').fill(words.join(' '))
   await button(form, 'Continue').click()
   await choose(fresh, 'Join in this browser') // the server had his name and his list of chats
-  await button(fresh, 'Join').click()
+  await fresh.addLocatorHandler(button(fresh, 'Join'), (offer) => offer.click(), { times: 1 }) // none comes if the chat is back already
   await say(fresh, 'I am back')
   await row(ana, 'I am back').waitFor()
   await seesOnline(ana, 4)
