@@ -12,7 +12,7 @@ import { button, eventually, join, look, setHidden } from '../../fixtures/webapp
 const SMALL_PICTURE = { width: 160, height: 90, frameRate: 5 }
 /** For four browsers, which fill two processors. */
 const CROWDED = {
-  packetMs: 60, // instead of 20
+  packetMs: 60, // instead of 20; Firefox ignores it
   preferences: { 'media.peerconnection.ice.trickle_grace_period': 90_000 }, // signals get slow, and Firefox would wait only 5 s for a candidate
 }
 
